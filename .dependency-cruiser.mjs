@@ -96,9 +96,14 @@ const STORE_DIRECTORIES = {
 const LAYERS = {
   "packages/types": [
     "base",
+    "addresses",
     "schema",
     "cluster",
     "contracts",
+    "arguments",
+    "files",
+    "platform",
+    "timers",
     "system",
     "config",
     "access",
@@ -112,7 +117,18 @@ const LAYERS = {
     "api",
     "schemas",
   ],
-  "packages/model": ["collections", "text", "json", "scheduling", "keys", "access", "watches", "services", "deploys"],
+  "packages/model": [
+    "collections",
+    "text",
+    "json",
+    "scheduling",
+    "keys",
+    "environment",
+    "access",
+    "watches",
+    "services",
+    "deploys",
+  ],
   "packages/wire": ["codec", "tls", "connection", "peers"],
   "packages/health": ["probes", "scheduler"],
   "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
@@ -194,7 +210,7 @@ const directoryRules = (root, directories) =>
 
 export default {
   forbidden: [
-    { name: "no-circle", severity: "error", from: {}, to: { circular: true, dependencyTypesNot: ["type-only"] } },
+    { name: "no-circle", severity: "error", from: {}, to: { circular: true } },
     { name: "no-unresolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...Object.entries(MAY).map(([name, allowed]) => rule(`packages-${name}`, `^packages/${name}/`, allowed)),
     ...Object.entries(APPS).map(([name, allowed]) => rule(`apps-${name}`, `^apps/${name}/`, allowed)),

@@ -7,6 +7,5 @@ export default defineConfig({
     index: "src/index.ts",
     internal: "src/internal.ts",
     logdump: "src/dump/logdump.ts",
-    "node-file-system": "src/file-system/node-file-system.ts",
   },
 });

@@ -1,4 +1,6 @@
 import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
-export default defineConfig(library("src/index.ts", "src/deploys/index.ts", "src/json/shape.ts"));
+export default defineConfig(
+  library("src/*/index.ts", "src/json/shape.ts", "src/original-names.ts", "src/services/consul-catalog.ts"),
+);

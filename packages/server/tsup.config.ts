@@ -1,4 +1,4 @@
 import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
-export default defineConfig(library("src/index.ts", "src/any-role.ts", "src/internal.ts"));
+export default defineConfig(library("src/index.ts", "src/internal.ts"));

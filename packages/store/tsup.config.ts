@@ -5,7 +5,6 @@ import { defineConfig } from "tsup";
 const entry = {
   index: "src/index.ts",
   internal: "src/internal.ts",
-  "any-role": "src/any-role.ts",
   "persist-worker": "src/sqlite/persist-worker.ts",
 };
 

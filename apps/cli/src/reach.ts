@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { localNodeKeyPath } from "@dister/model";
+import { localNodeKeyPath } from "@dister/model/access";
 import { DEFAULT_PORTS } from "@dister/types/internal";
 import { fileName, readProject, unitsOf } from "./deploy/index.ts";
 import { type ClusterChoice, type ClusterSources, chooseCluster } from "./session/cluster-choice.ts";

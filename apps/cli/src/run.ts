@@ -1,4 +1,4 @@
-import { systemClock } from "@dister/types/internal/system";
+import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
 import { assertPlatform } from "./platforms.ts";

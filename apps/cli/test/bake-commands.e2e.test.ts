@@ -1,7 +1,7 @@
 // What the commands say about a bake and about an inconclusive rollout, with records that the test writes in place of the judge.
 
 import { startTestNode } from "@dister/daemon/testing";
-import { changesBetween, type RolloutFailure, readApplication } from "@dister/deploy";
+import { changesBetween, type RolloutFailure, readApplication } from "@dister/deploy/internal/browser";
 import { deployKeys } from "@dister/model/deploys";
 import { afterAll, expect, test } from "vitest";
 import { repeatedCommand } from "../src/deploy/changes/change.ts";

@@ -4,7 +4,7 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isSealed } from "@dister/model";
+import { isSealed } from "@dister/model/environment";
 import { Child, eventually, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { askRemote } from "../src/ssh/ssh.ts";

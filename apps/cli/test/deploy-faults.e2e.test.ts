@@ -2,7 +2,8 @@
 
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { abortRollout, readWithLists, restart } from "@dister/deploy";
+import { restart } from "@dister/deploy";
+import { abortRollout, readWithLists } from "@dister/deploy/internal/browser";
 import { hasProc, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";

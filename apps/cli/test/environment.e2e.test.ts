@@ -2,8 +2,9 @@
 
 import { Readable } from "node:stream";
 import { startTestNode } from "@dister/daemon/testing";
-import { deploy, readWithLists } from "@dister/deploy";
-import { parseEnvironment } from "@dister/model";
+import { deploy } from "@dister/deploy";
+import { readWithLists } from "@dister/deploy/internal/browser";
+import { parseEnvironment } from "@dister/model/environment";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";

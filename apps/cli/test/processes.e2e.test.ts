@@ -2,7 +2,7 @@
 
 import { connect } from "@dister/client";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import type { InstanceReport } from "@dister/deploy";
+import type { InstanceReport } from "@dister/deploy/internal/browser";
 import { instanceReportKey } from "@dister/model/deploys";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { run } from "../src/index.ts";

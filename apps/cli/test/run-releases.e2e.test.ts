@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deploy, RolloutError } from "@dister/deploy";
-import { parseEnvironment } from "@dister/model";
+import { parseEnvironment } from "@dister/model/environment";
 import { isRunning, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";

@@ -8,7 +8,7 @@ import { openState, SupervisedInstance } from "@dister/deploy/internal/instance"
 import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { eventually, isOpen, isRunning, until } from "@dister/testing/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { systemClock } from "@dister/types/system";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";
 

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startTestNode } from "@dister/daemon/testing";
-import { isSealed } from "@dister/model";
+import { isSealed } from "@dister/model/environment";
 import { Child, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { originalInstance } from "@dister/model";
+import { originalInstance } from "@dister/model/original-names";
 import type { InstanceView } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";

@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { caller, health, refreshSession, tokenPrompt, watchErrorCount } from "./live/session.ts";

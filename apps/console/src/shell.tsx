@@ -6,7 +6,7 @@ import { hrefOf } from "./model/address.ts";
 import { visible } from "./model/format.ts";
 import { AccessPage } from "./pages/access.tsx";
 import { HostPage } from "./pages/host.tsx";
-import { KeysPage } from "./pages/keys.tsx";
+import { KeysPage } from "./pages/key-list.tsx";
 import { LocksPage } from "./pages/locks.tsx";
 import { MembersPage } from "./pages/members.tsx";
 import { OverviewPage } from "./pages/overview.tsx";

@@ -1,4 +1,4 @@
-import { DisterError, type ErrorCode } from "@dister/types/internal";
+import { DisterError, type ErrorCode } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 

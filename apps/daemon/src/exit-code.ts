@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 
 /** Exit codes of `disterd`. Those above 1 are from sysexits.h; a supervisor should not restart the node after them. */
 export const EXIT = { stopped: 0, failed: 1, data: 65, outputLost: 74, config: 78 } as const;

@@ -1,6 +1,5 @@
-import { type DisterError, isDisterError } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
-import { assertNodeVersion } from "@dister/types/internal/system";
+import { type Config, type DisterError, isDisterError } from "@dister/types";
+import { assertNodeVersion } from "@dister/types/internal/platform";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePort, sampleOf, until } from "@dister/testing/internal";
 import { newTokenSecret } from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+import { systemRng } from "@dister/types/system";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { type CreateNodeOptions, createNode, type RunningNode } from "../src/index.ts";
 import { writeCertificate } from "./certificates.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClientOptions, connect, type StandardSchema } from "@dister/client";
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startTestCluster, startTestNode } from "../src/testing/index.ts";
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { type Client, type ClientOptions, connect } from "@dister/client";
 import { eventually } from "@dister/testing/internal";
-import { logIdIndex } from "@dister/types/internal";
+import { logIdIndex } from "@dister/types";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { startTestCluster } from "../src/testing/test-cluster.ts";
 

@@ -1,35 +1,38 @@
+import { readdirSync, readFileSync } from "node:fs";
+import type { Profiler } from "node:inspector";
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { TestDirectory } from "../src/testing/test-directory.ts";
+import { daemonCommand, TestDirectory } from "../src/testing/test-directory.ts";
 
-/** The sources import each package by its name. The bundle runs the same modules, but hides their names. */
-const DISTERD = join(import.meta.dirname, "../src/main.ts");
-const PRINT_MODULES = `data:text/javascript,import { registerHooks } from "node:module";
-  registerHooks({ resolve: (name, context, next) => (console.log("imported", name), next(name, context)) });`;
+/** A class of Raft, of the log, of the state machine, and of the code of members. */
+const MEMBER_CLASSES = ["RaftCore", "DiskLog", "Store", "MemberNode", "Gateway"];
 
-test("a client node loads neither Raft, nor the log, nor the state machine, nor the code of members", async () => {
+/** Runs `disterd`, and returns which of these classes it has defined. V8's coverage lists a class only if its module has run. */
+async function definedClasses(...args: string[]): Promise<string[]> {
   const directory = new TestDirectory();
   onTestFinished(() => directory.remove());
   const ports = await reservePorts(5);
   const flags = [
-    ...["--Role=client", "--Peers=127.0.0.1:1", "--Ip=127.0.0.1", `--SavePath=${directory.path}`],
+    ...["--Ip=127.0.0.1", `--SavePath=${join(directory.path, "data")}`],
     ...["Raft", "Repl", "Api", "Consul", "Dns"].map((name, at) => `--${name}Port=${ports[at]}`),
   ];
-  const daemon = directory.run(
-    [process.execPath, "--conditions=@dister/source", `--import=${PRINT_MODULES}`, DISTERD, ...flags],
-    {},
-  );
+  const coverage = join(directory.path, "coverage");
+  const daemon = directory.run(daemonCommand([...args, ...flags]), { NODE_V8_COVERAGE: coverage });
   await until(
-    async () => daemon.output.includes("client node started"),
+    async () => daemon.output.includes("node started"),
     () => daemon.output,
   );
-  expect(new Set(daemon.output.match(/(?<=^imported @dister\/)(raft|log|store|server)\b.*/gm))).toEqual(
-    new Set([
-      "raft/internal/identity",
-      "log/internal/file-system",
-      "store/internal/any-role",
-      "server/internal/any-role",
-    ]),
-  );
+  await daemon.signal("SIGTERM");
+  const names = readdirSync(coverage)
+    .flatMap((file): Profiler.ScriptCoverage[] => JSON.parse(readFileSync(join(coverage, file), "utf8")).result)
+    .filter(({ url }) => url.endsWith("disterd.cjs"))
+    .flatMap(({ functions }) => functions.map(({ functionName }) => functionName));
+  // The bundler may put an underscore before a name, or a number after it.
+  return MEMBER_CLASSES.filter((name) => names.some((found) => found.replace(/^_|\d+$/g, "") === name));
+}
+
+test("a client node loads neither Raft, nor the log, nor the state machine, nor the code of members", async () => {
+  expect(await definedClasses("--MinNode=1")).toEqual(MEMBER_CLASSES);
+  expect(await definedClasses("--Role=client", "--Peers=127.0.0.1:1")).toEqual([]);
 });

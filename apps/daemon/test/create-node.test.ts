@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@dister/testing/internal";
-import { type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type Logger, NO_LOGGER } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import { type CreateNodeOptions, createNode, type RunningNode } from "../src/index.ts";
 import { api } from "./daemons.ts";

@@ -2,8 +2,8 @@ import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { Child, type Ended } from "@dister/testing/internal";
+import type { ConfigInput } from "@dister/types";
 import type { ApiError } from "@dister/types/internal";
-import type { ConfigInput } from "@dister/types/internal/schemas";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
 import { daemonCommand } from "../src/testing/test-directory.ts";
 

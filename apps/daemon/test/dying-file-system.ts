@@ -1,7 +1,7 @@
 import { NodeFileSystem } from "@dister/log";
 import { takeFileLock } from "@dister/store";
 import { inlineFiles } from "@dister/testing/internal";
-import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types/internal";
+import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types";
 
 /** Thrown by every change after the simulated end of the process. */
 export class Killed extends Error {}

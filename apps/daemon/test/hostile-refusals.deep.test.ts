@@ -1,7 +1,8 @@
 // A refusal costs no more than an acceptance. Pauses are CPU time of the main thread, so other programs do not lengthen them.
 
 import { ORIGINAL_ROUTES } from "@dister/server/internal";
-import { LIMITS, type OperationName, ROUTES } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { LARGEST } from "./hostile-refusals/bodies.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemberNode } from "@dister/server";
 import { reservePorts, until } from "@dister/testing/internal";
-import type { StateReader } from "@dister/types/internal";
+import type { StateReader } from "@dister/types";
 import { requestTarget } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node/node.ts";

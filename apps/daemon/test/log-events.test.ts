@@ -31,12 +31,13 @@ describe("docs/reference/log-events.md", () => {
       const documentedLevel = known.get(message);
       return documentedLevel === undefined || (level !== undefined && documentedLevel !== level);
     });
-    expect(wrong).toEqual([]);
+    expect(wrong, "add these events to docs/reference/log-events.md, or correct their level there").toEqual([]);
   });
 
   it("lists only events of the code", () => {
     const all = sources.map(({ text }) => text).join("\n");
-    expect([...documented().keys()].filter((message) => !all.includes(`"${message}"`))).toEqual([]);
+    const gone = [...documented().keys()].filter((message) => !all.includes(`"${message}"`));
+    expect(gone, "remove these events from docs/reference/log-events.md").toEqual([]);
   });
 });
 

@@ -6,16 +6,9 @@ import { IdentityFile } from "@dister/server";
 import { encodeCommand, openStore, takeFileLock } from "@dister/store";
 import { backupStream, STATE_VERSION } from "@dister/store/internal";
 import { reservePorts } from "@dister/testing/internal";
-import {
-  type Command,
-  ENTRY_KIND,
-  encodeMembership,
-  type InstanceConfig,
-  membershipOf,
-  NO_LOGGER,
-  ROLE,
-} from "@dister/types/internal";
-import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
+import { type Command, type Config, ENTRY_KIND, NO_LOGGER, ROLE } from "@dister/types";
+import { encodeMembership, type InstanceConfig, membershipOf } from "@dister/types/internal";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createNode } from "../src/index.ts";
 import { assertFinished, dataDirectories, hasData } from "../src/offline/data-directories.ts";

@@ -1,12 +1,14 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type LogTuning, NodeFileSystem, openLog } from "@dister/log";
-import { type CompactionOptions, RaftNode } from "@dister/raft/internal";
+import type { CompactionOptions } from "@dister/raft";
+import { RaftNode } from "@dister/raft/internal";
 import { encodeCommand, openStore } from "@dister/store";
 import { MemoryNetwork } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { type CommandOutcome, membershipOf, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
-import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { type CommandOutcome, NO_LOGGER, type NodeInfo } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 
 /** Disk usage of a node in bytes. */
 export interface DiskUsage {

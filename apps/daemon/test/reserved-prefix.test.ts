@@ -2,7 +2,7 @@
 
 import { openStore } from "@dister/store";
 import { restoreBackup } from "@dister/store/internal";
-import { NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { securedPair, TRANSPORTS } from "./secured-pair.ts";
 

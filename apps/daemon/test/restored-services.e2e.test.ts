@@ -2,18 +2,12 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
-import { stateOf, usability } from "@dister/model";
+import { stateOf, usability } from "@dister/model/services";
 import { encodeCommand, openStore } from "@dister/store";
 import { backupStream, STATE_VERSION } from "@dister/store/internal";
-import {
-  type Command,
-  ENTRY_KIND,
-  encodeMembership,
-  type LogEntry,
-  membershipOf,
-  NO_LOGGER,
-} from "@dister/types/internal";
-import { CONFIG_DEFAULTS, type Config, ServiceSpecSchema } from "@dister/types/internal/schemas";
+import { type Command, type Config, ENTRY_KIND, type LogEntry, NO_LOGGER } from "@dister/types";
+import { encodeMembership, membershipOf } from "@dister/types/internal";
+import { CONFIG_DEFAULTS, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { restore } from "../src/offline/restore.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { encodeCommand, stateHash } from "@dister/store";
 import { decodeEntry, inspectBackup, restoreBackup, STATE_VERSION } from "@dister/store/internal";
-import type { LogEntry } from "@dister/types/internal";
+import type { LogEntry } from "@dister/types";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { api, DaemonCluster } from "./daemons.ts";

@@ -5,8 +5,9 @@ import { type DiskLog, NodeFileSystem, openLog } from "@dister/log";
 import { RaftNode } from "@dister/raft/internal";
 import { encodeCommand, openStore, type Store, stateHash } from "@dister/store";
 import { reservePorts, until } from "@dister/testing/internal";
-import { type CommandOutcome, type Membership, membershipOf, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
-import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { type CommandOutcome, type Membership, NO_LOGGER, type NodeInfo } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 

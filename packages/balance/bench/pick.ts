@@ -1,4 +1,4 @@
-import { systemRng } from "@dister/types/internal/system";
+import { systemRng } from "@dister/types/system";
 import { BALANCE_POLICIES, type Balancer, type Candidate, createBalancer } from "../src/index.ts";
 
 /**

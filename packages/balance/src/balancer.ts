@@ -1,6 +1,5 @@
+import { BALANCE_POLICIES, type BalancePolicy, type Rng } from "@dister/types";
 import {
-  BALANCE_POLICIES,
-  type BalancePolicy,
   checkFields,
   checkFunction,
   checkInteger,
@@ -8,8 +7,7 @@ import {
   checkNumber,
   checkObject,
   checkOneOf,
-  type Rng,
-} from "@dister/types/internal";
+} from "@dister/types/internal/arguments";
 import { type Candidate, type CandidateId, checkTags, idText } from "./candidate.ts";
 import { CandidatePool } from "./candidate-pool.ts";
 import { buildExplanation, type Explanation } from "./explanation.ts";

@@ -1,4 +1,5 @@
-import { checkArray, DisterError, invalidArgument, LIMITS } from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
+import { checkArray, invalidArgument } from "@dister/types/internal/arguments";
 import { type Candidate, type CandidateId, checkCandidate, checkFinite, exclusionOf, idText } from "./candidate.ts";
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";

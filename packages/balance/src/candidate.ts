@@ -5,7 +5,7 @@ import {
   checkObject,
   checkString,
   invalidArgument,
-} from "@dister/types/internal";
+} from "@dister/types/internal/arguments";
 
 /**
  * An object to choose from. A balancer reads only its optional fields `weight`, `alive`, `excluded`, `healthySinceMs`, and

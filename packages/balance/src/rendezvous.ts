@@ -1,4 +1,4 @@
-import { checkArray, checkFunction, checkString } from "@dister/types/internal";
+import { checkArray, checkFunction, checkString } from "@dister/types/internal/arguments";
 import { type CandidateId, idText } from "./candidate.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { checkFields, checkNumber, invalidArgument } from "@dister/types/internal";
+import { checkFields, checkNumber, invalidArgument } from "@dister/types/internal/arguments";
 
 /** After a candidate becomes healthy, its weight grows linearly to the full weight. */
 export interface SlowStart {

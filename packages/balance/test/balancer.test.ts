@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BALANCE_POLICIES, type BalancePolicy, type Candidate, createBalancer, WEIGHT_MAX } from "../src/index.ts";

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Balancer, WEIGHT_MAX } from "../src/index.ts";

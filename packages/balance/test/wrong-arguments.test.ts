@@ -1,7 +1,7 @@
 // Calls every public function with the wrong values that JavaScript allows.
 import { SeededRng } from "@dister/testing";
 import { drawWrongCall, publicFunctions, WRONG_VALUES, worksOrIsRefused, wrongCalls } from "@dister/testing/internal";
-import { BALANCE_POLICIES, type BalancePolicy } from "@dister/types/internal";
+import { BALANCE_POLICIES, type BalancePolicy } from "@dister/types";
 import { expect, test } from "vitest";
 import * as api from "../src/index.ts";
 import { type Balancer, type Candidate, createBalancer, rankByKey } from "../src/index.ts";

@@ -1,5 +1,6 @@
 import { createPrivateKey } from "node:crypto";
-import { type Authority, DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import type { Authority } from "@dister/types/internal";
 
 /**
  * Re-encrypts the private key of a CA with `secrets[0]`, so that an operator can remove the other secrets from the configuration.

@@ -1,7 +1,8 @@
 import { open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type Authority, DisterError } from "@dister/types/internal";
-import { syncDirectory } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import type { Authority } from "@dister/types/internal";
+import { syncDirectory } from "@dister/types/internal/files";
 
 /** The certificates that a node gets from a server. They do not include the node's private key, which never changes. */
 export interface Credentials {

@@ -3,16 +3,8 @@ import { once } from "node:events";
 import { createRequire } from "node:module";
 import { json } from "node:stream/consumers";
 import { connect } from "node:tls";
-import {
-  type ApiError,
-  DisterError,
-  ERRORS,
-  isDisterError,
-  memberProblem,
-  type OperationBody,
-  type OperationReply,
-  ROUTES,
-} from "@dister/types/internal";
+import { DisterError, ERRORS, isDisterError } from "@dister/types";
+import { type ApiError, memberProblem, type OperationBody, type OperationReply, ROUTES } from "@dister/types/internal";
 import { fingerprintOf, publicKeyOf } from "./certificate.ts";
 
 /** The time limit for one server. It must exceed the four seconds for which a server holds a request while it has no leader. */

@@ -1,4 +1,5 @@
-import { DisterError, ROLE, type RoleName } from "@dister/types/internal";
+import { DisterError, ROLE } from "@dister/types";
+import type { RoleName } from "@dister/types/internal";
 
 /** What a new node needs to join. */
 export interface JoinToken {

@@ -1,7 +1,8 @@
 import "reflect-metadata"; // required by @peculiar/x509
 import { createPrivateKey, webcrypto } from "node:crypto";
 import { isIP } from "node:net";
-import { DisterError, groupUri } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { groupUri } from "@dister/types/internal";
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,

@@ -7,20 +7,17 @@
  * @module
  */
 
+export type { ErrorCode, ErrorDetails, ErrorEffect, LeaseId, LogId } from "@dister/types";
+export { DisterError, ERRORS, isDisterError } from "@dister/types";
 export type {
   AccessRole,
   Amounts,
   AuditView,
   CheckStatus,
   Comparison,
-  ErrorCode,
-  ErrorDetails,
-  ErrorEffect,
   InstanceMode,
   InstanceState,
-  LeaseId,
   LockView,
-  LogId,
   NodeView,
   OwnerUsage,
   Propagation,
@@ -31,7 +28,6 @@ export type {
   SubscriberView,
   TokenView,
 } from "@dister/types/internal";
-export { DisterError, ERRORS, isDisterError } from "@dister/types/internal";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./admin/access.ts";
 export type {
   ClientNodePage,

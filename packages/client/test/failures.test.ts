@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types/internal";
+import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { type Client, connect, ReplyError } from "../src/index.ts";
 import { deadUrl, fakeNode, fastClient } from "./fake-node.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { onTestFinished } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
 import { NODE_HEADERS } from "./fake-node.ts";

@@ -15,7 +15,7 @@ test("only the platforms use Node.js, time, and random numbers, so that the clie
   expect(files).toContain(join("kv", "kv.ts"));
   for (const name of files) {
     const source = readFileSync(new URL(name, directory), "utf8").replaceAll(/^import type .*/gm, "");
-    expect(source, name).not.toMatch(/from "(node:|@dister\/types\/(?!internal"))/);
+    expect(source, name).not.toMatch(/from "(node:|@dister\/types\/(?!internal(\/timers|\/addresses)?"))/);
     expect(source, name).not.toMatch(
       /\b(Buffer|process|performance|crypto|Date)\.\w|Math\.random|\bset(Timeout|Interval|Immediate)\(/,
     );

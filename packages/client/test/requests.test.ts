@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { connect } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";

@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { connect } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";

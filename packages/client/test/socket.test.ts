@@ -1,6 +1,7 @@
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { isDisterError, LIMITS, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
+import { SOCKET_PROTOCOL } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { connect } from "../src/index.ts";
 import { deadUrl } from "./fake-node.ts";

@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { type Clock, DisterError, isDisterError, LIMITS, type Logger, type Rng } from "@dister/types";
 import {
   type AccountName,
   type AdapterReply,
@@ -6,14 +7,8 @@ import {
   ANONYMOUS,
   type Backend,
   type BackendCall,
-  type Clock,
-  DisterError,
   type Effect,
   type HttpAdapter,
-  isDisterError,
-  LIMITS,
-  type Logger,
-  type Rng,
 } from "@dister/types/internal";
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
 import { Fields, parseJson } from "./base/fields.ts";

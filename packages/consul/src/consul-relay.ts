@@ -1,12 +1,5 @@
-import {
-  type AdapterRelay,
-  type AdapterReply,
-  type AdapterRequest,
-  DisterError,
-  type HttpAdapter,
-  LIMITS,
-  type RelayedRequest,
-} from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
+import type { AdapterRelay, AdapterReply, AdapterRequest, HttpAdapter, RelayedRequest } from "@dister/types/internal";
 import { errorReply } from "./base/errors.ts";
 import { decodedPath } from "./base/ids.ts";
 import { linkedController } from "./base/linked-controller.ts";

@@ -2,16 +2,15 @@ import { encodeCommand, openStore, type Store } from "@dister/store";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
 import {
-  type Backend,
   type Command,
   type CommandOutcome,
-  DEFAULT_PORTS,
   DisterError,
   ENTRY_KIND,
   type Member,
   NO_LOGGER,
   ROLE,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { type Backend, DEFAULT_PORTS } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
 import { rightsOf } from "./rights.ts";

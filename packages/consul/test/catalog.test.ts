@@ -1,4 +1,4 @@
-import { isDependencyMet, isLastResort } from "@dister/model";
+import { isDependencyMet, isLastResort } from "@dister/model/services";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { servicesOfFile } from "../src/index.ts";

@@ -1,5 +1,7 @@
 import { ManualClock } from "@dister/testing";
-import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest, sleep } from "@dister/types/internal";
+import { DisterError, NO_LOGGER } from "@dister/types";
+import type { AdapterReply, RelayedRequest } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { onTestFinished } from "vitest";
 import { errorReply, nameTaken } from "../src/base/errors.ts";
 import { KeepingRelay } from "../src/index.ts";

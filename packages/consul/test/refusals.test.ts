@@ -1,4 +1,4 @@
-import { DisterError, ERRORS, type ErrorCode } from "@dister/types/internal";
+import { DisterError, ERRORS, type ErrorCode } from "@dister/types";
 import { expect, test, vi } from "vitest";
 import { Agent } from "./agent.ts";
 

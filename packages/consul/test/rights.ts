@@ -1,6 +1,7 @@
-import { rulesOf } from "@dister/model";
+import { rulesOf } from "@dister/model/access";
 import type { Store } from "@dister/store";
-import { type BackendCall, DisterError, type Permission, RIGHTS, type Rule, tokenIdOf } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { type BackendCall, type Permission, RIGHTS, type Rule, tokenIdOf } from "@dister/types/internal";
 
 /** Access control by the tokens of a store, in which the name of a token is its secret, and so is any secret with its id. */
 export function rightsOf(store: Store, secret: string | undefined): Omit<BackendCall, "write" | "end"> {

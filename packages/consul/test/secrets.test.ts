@@ -1,4 +1,4 @@
-import { viewService } from "@dister/model";
+import { viewService } from "@dister/model/services";
 import { REDACTED } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /** Reads dister.yaml. This is an entry of its own, because it loads `yaml` and `zod`. */
 
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { z } from "zod";
 import { applicationProblem } from "./records/application.ts";

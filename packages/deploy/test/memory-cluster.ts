@@ -11,7 +11,7 @@ import type {
   Transaction,
 } from "@dister/client";
 import type { ManualClock } from "@dister/testing";
-import { DisterError, logIdOf } from "@dister/types/internal";
+import { DisterError, logIdOf } from "@dister/types";
 
 /** The connection of one client. */
 export interface Link {

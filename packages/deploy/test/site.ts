@@ -1,11 +1,11 @@
 // The application `shop` on a few machines: the real code of this package and of the supervisor, with scripted processes.
 
-import type { Variables } from "@dister/model";
+import type { Variables } from "@dister/model/environment";
 import type { ProcessSpec, Task } from "@dister/supervisor";
 import { type RoutedRequest, Router, type Visit } from "@dister/supervisor/internal";
 import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Clock, Rng } from "@dister/types/internal";
+import type { Clock, Rng } from "@dister/types";
 import type { Destination } from "../src/browser.ts";
 import * as api from "../src/index.ts";
 import {

@@ -1,5 +1,7 @@
-import { CatalogNodes, NODE_CHECKS_SERVICE, ServiceCache, ServiceIndex } from "@dister/model";
-import type { Backend, Service } from "@dister/types/internal";
+import { CatalogNodes, NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { ServiceCache, ServiceIndex } from "@dister/model/services";
+import type { Service } from "@dister/types";
+import type { Backend } from "@dister/types/internal";
 import { canBeAnswer, Endpoints } from "./endpoints.ts";
 import { hostOf } from "./host.ts";
 import type { DnsCatalog } from "./zone-options.ts";

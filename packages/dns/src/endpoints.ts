@@ -1,5 +1,8 @@
-import { type CatalogNodes, isAdvertised, isLastResort, SortedList, usability, weightsOf } from "@dister/model";
-import type { InstanceChange, Service, ServiceInstance } from "@dister/types/internal";
+import { SortedList } from "@dister/model/collections";
+import { type CatalogNodes, weightsOf } from "@dister/model/consul-catalog";
+import { isAdvertised, isLastResort, usability } from "@dister/model/services";
+import type { Service, ServiceInstance } from "@dister/types";
+import type { InstanceChange } from "@dister/types/internal";
 import { type Host, HostSet, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;

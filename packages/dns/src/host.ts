@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 
 /** The address of an instance or a node, as the type and the data of a DNS record. */
 export interface Host {

@@ -1,4 +1,4 @@
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 import { type Host, hostOf } from "./host.ts";
 import type { NameLookup } from "./zone-options.ts";
 

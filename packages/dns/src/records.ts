@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 import type { Answer } from "dns-packet";
 import type { Endpoint } from "./endpoints.ts";
 import type { Host, HostSet } from "./host.ts";

@@ -1,4 +1,4 @@
-import { type Clock, LIMITS } from "@dister/types/internal";
+import { type Clock, LIMITS } from "@dister/types";
 
 const WINDOW_MS = 1_000;
 /** Key of all addresses for which the table has no room. */

@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 
 /** Milliseconds between two looks at the addresses of the machine. */
 const SCAN_MS = 1_000;

@@ -1,5 +1,6 @@
-import { NODES_SCOPE, SERVERS_SERVICE } from "@dister/model";
-import { type Freshness, logIdIndex, type Rng } from "@dister/types/internal";
+import { NODES_SCOPE, SERVERS_SERVICE } from "@dister/model/consul-catalog";
+import { logIdIndex, type Rng } from "@dister/types";
+import type { Freshness } from "@dister/types/internal";
 import type { Answer } from "dns-packet";
 import { CatalogIndex } from "./catalog-index.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName } from "./host.ts";

@@ -3,19 +3,19 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { NODE_CHECKS_SERVICE } from "@dister/model";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { isLocalAddress, sampleSize } from "@dister/testing/internal";
 import {
   type ChangeEvent,
-  DEFAULT_PORTS,
   DisterError,
   LIMITS,
   NO_LOGGER,
   ROLE,
   type Service,
   type ServiceInstance,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import packet, { type Answer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,6 +1,6 @@
 // Instances that are registered by host name get addresses, and all hosts come first in proportion to their weights.
 import { SeededRng } from "@dister/testing";
-import { NO_LOGGER, type Service } from "@dister/types/internal";
+import { NO_LOGGER, type Service } from "@dister/types";
 import packet from "dns-packet";
 import { expect, onTestFinished, test } from "vitest";
 import { type DnsBackend, DnsServer } from "../src/index.ts";

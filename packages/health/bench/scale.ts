@@ -12,8 +12,8 @@ import { cpus } from "node:os";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { NO_LOGGER, STATUS } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { NO_LOGGER, STATUS } from "@dister/types";
+import { systemClock, systemRng } from "@dister/types/system";
 import { CheckScheduler, tcpProbe } from "../src/index.ts";
 
 const targetCount = Number(process.env["TARGETS"] ?? 10_000);

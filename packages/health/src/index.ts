@@ -1,6 +1,6 @@
 /** Health checks of services, usable without a cluster. */
 
-export { DisterError, isDisterError } from "@dister/types/internal";
+export { DisterError, isDisterError } from "@dister/types";
 export { type AllowAddress, allowAddress, allowTargets, type NameLookup } from "./probes/address-guard.ts";
 export { type CustomChecks, type CustomProbeOptions, customProbe } from "./probes/custom-probe.ts";
 export type { DatabaseProbeOptions } from "./probes/database-probe.ts";

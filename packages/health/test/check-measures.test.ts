@@ -1,4 +1,4 @@
-import { STATUS } from "@dister/types/internal";
+import { STATUS } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import type { CheckTarget } from "../src/scheduler/check-target.ts";
 import { down, scenario, targetOf, up } from "./scheduler-scenario.ts";

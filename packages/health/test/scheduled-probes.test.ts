@@ -1,6 +1,7 @@
 import { until } from "@dister/testing/internal";
-import { type Check, NO_LOGGER, STATUS } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { NO_LOGGER, STATUS } from "@dister/types";
+import type { Check } from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type StatusDecision } from "../src/index.ts";
 import { type ProbedType, probeFor } from "../src/internal.ts";

@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Logger, NO_LOGGER, STATUS } from "@dister/types/internal";
+import { type Logger, NO_LOGGER, STATUS } from "@dister/types";
 import {
   CheckScheduler,
   type CheckSchedulerOptions,

@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { type NameLookup, tcpProbe } from "../src/index.ts";
 import { deadPort, listen } from "./servers.ts";

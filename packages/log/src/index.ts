@@ -1,4 +1,4 @@
-export { DisterError, isDisterError } from "@dister/types/internal";
+export { DisterError, isDisterError } from "@dister/types";
 export { NodeFileSystem } from "./file-system/node-file-system.ts";
 export { LOG_DEFAULTS, type LogTuning } from "./files/options.ts";
 export type { LogIdentity } from "./format/file-header.ts";

@@ -1,5 +1,5 @@
 import { sampleOf } from "@dister/testing/internal";
-import { isDisterError, type LogStore } from "@dister/types/internal";
+import { isDisterError, type LogStore } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { baseIndexOf } from "../src/format/file-header.ts";
 import { DATA_OFFSET, LogLab } from "./log-lab.ts";

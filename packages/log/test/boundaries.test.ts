@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemoryFileSystem } from "@dister/testing";
 import { hasProc } from "@dister/testing/internal";
-import { DisterError, type FileHandle, isDisterError, NO_LOGGER } from "@dister/types/internal";
+import { DisterError, type FileHandle, isDisterError, NO_LOGGER } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type DiskLog, type LogOptions, NodeFileSystem, openLog } from "../src/index.ts";
 import { codeOf, IDENTITY, LogLab } from "./log-lab.ts";

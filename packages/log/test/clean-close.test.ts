@@ -1,5 +1,5 @@
 import { sampleOf } from "@dister/testing/internal";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { isSeal } from "../src/files/seal.ts";
 import { codeOf, LogLab } from "./log-lab.ts";

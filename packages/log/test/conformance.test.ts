@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemoryFileSystem, MemoryLogStore } from "@dister/testing";
 import { fileSystemConformance, logStoreConformance } from "@dister/testing/conformance";
-import { type FileSystem, NO_LOGGER } from "@dister/types/internal";
+import { type FileSystem, NO_LOGGER } from "@dister/types";
 import { describe, test } from "vitest";
 import { type DiskLog, NodeFileSystem, openLog } from "../src/index.ts";
 

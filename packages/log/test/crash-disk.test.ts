@@ -1,6 +1,6 @@
 import { SeededRng } from "@dister/testing";
 import { fileSystemConformance } from "@dister/testing/conformance";
-import { type FileHandle, isDisterError } from "@dister/types/internal";
+import { type FileHandle, isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { CrashDisk } from "./crash-disk.ts";
 import type { DiskImage } from "./crash-point.ts";

@@ -1,5 +1,5 @@
 import { inlineFiles } from "@dister/testing/internal";
-import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types/internal";
+import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types";
 import { CrashPoint, type DiskImage, type FrozenChange, type FrozenFile } from "./crash-point.ts";
 import { SECTOR_BYTES, type Sector, sectorOf, sectorWith, ZERO_SECTOR } from "./crash-sector.ts";
 

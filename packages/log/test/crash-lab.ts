@@ -1,5 +1,5 @@
 import { SeededRng } from "@dister/testing";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import type { DiskLog, LogTuning } from "../src/index.ts";
 import { CrashDisk, type DiskFault } from "./crash-disk.ts";
 import type { CrashPoint, DiskImage } from "./crash-point.ts";

@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 import { mix, SECTOR_BYTES, type Sector, ZERO_SECTOR } from "./crash-sector.ts";
 
 /** A file at one moment: its durable contents and its unsynced versions. */

@@ -1,4 +1,4 @@
-import { isDisterError, NO_LOGGER } from "@dister/types/internal";
+import { isDisterError, NO_LOGGER } from "@dister/types";
 import { type DiskLog, type LogTuning, openLog } from "../src/index.ts";
 import { CrashDisk, type DiskFault } from "./crash-disk.ts";
 import type { CrashPoint, DiskImage } from "./crash-point.ts";

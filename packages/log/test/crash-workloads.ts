@@ -1,4 +1,4 @@
-import type { HardState } from "@dister/types/internal";
+import type { HardState } from "@dister/types";
 import type { LogTuning } from "../src/index.ts";
 import type { Turns } from "./crash-run.ts";
 import { type Call, entriesOf } from "./log-model.ts";

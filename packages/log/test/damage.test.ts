@@ -1,6 +1,6 @@
 import { type CrashChoice, SeededRng } from "@dister/testing";
 import { sampleOf } from "@dister/testing/internal";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { ITEM_BYTES } from "../src/format/item.ts";
 import { RECORD_HEADER_BYTES } from "../src/format/record.ts";

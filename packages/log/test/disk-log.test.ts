@@ -1,6 +1,6 @@
 import { MemoryLogStore } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
-import { LIMITS, type LogEntry } from "@dister/types/internal";
+import { LIMITS, type LogEntry } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { viewOf } from "../src/format/item.ts";

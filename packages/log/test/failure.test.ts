@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import type { DiskLog } from "../src/index.ts";
 import { codeOf, LogLab } from "./log-lab.ts";

@@ -1,5 +1,5 @@
 import { MemoryFileSystem, type SeededRng } from "@dister/testing";
-import { NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
 import { type DiskLog, type LogTuning, openLog } from "../src/index.ts";
 
 export const DIRECTORY = "/log";

@@ -1,4 +1,4 @@
-import { ENTRY_KIND, type LogEntry } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import { viewOf } from "../src/format/item.ts";
 import { encodeRecord, RECORD_HEADER_BYTES, RECORD_KIND } from "../src/format/record.ts";
 import type { Dice } from "./fuzz-disk.ts";

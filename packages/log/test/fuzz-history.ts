@@ -1,5 +1,5 @@
 import { MemoryFileSystem, SeededRng } from "@dister/testing";
-import type { HardState, LogEntry } from "@dister/types/internal";
+import type { HardState, LogEntry } from "@dister/types";
 import type { DiskLog, LogTuning } from "../src/index.ts";
 import { damagedBy, drawDamage } from "./fuzz-damage.ts";
 import { DIRECTORY, Dice, diskOf, type Image, imageOf, openOn } from "./fuzz-disk.ts";

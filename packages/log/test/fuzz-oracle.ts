@@ -1,5 +1,5 @@
 import type { MemoryFileSystem } from "@dister/testing";
-import { isDisterError, type LogEntry } from "@dister/types/internal";
+import { isDisterError, type LogEntry } from "@dister/types";
 import type { DiskLog } from "../src/index.ts";
 import { type Damage, damagedBy, looksLikeTornBatch } from "./fuzz-damage.ts";
 import { DIRECTORY, diskOf, openOn } from "./fuzz-disk.ts";

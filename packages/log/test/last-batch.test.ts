@@ -1,5 +1,5 @@
 import { SeededRng } from "@dister/testing";
-import type { LogEntry } from "@dister/types/internal";
+import type { LogEntry } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { HARD } from "./damage-lab.ts";
 import { DATA_OFFSET, FIRST_RECORDS_END, LogLab } from "./log-lab.ts";

@@ -1,5 +1,5 @@
 import { MemoryFileSystem } from "@dister/testing";
-import { isDisterError, NO_LOGGER } from "@dister/types/internal";
+import { isDisterError, NO_LOGGER } from "@dister/types";
 import { expect } from "vitest";
 import { isSeal } from "../src/files/seal.ts";
 import { type DiskLog, type LogOptions, openLog } from "../src/index.ts";

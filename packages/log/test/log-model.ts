@@ -6,7 +6,7 @@ import {
   type LogPosition,
   type LogStore,
   type LogWrite,
-} from "@dister/types/internal";
+} from "@dister/types";
 
 export type Call =
   | ({ readonly type: "append" } & LogWrite)

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { NodeFileSystem, openLog } from "../src/index.ts";
 import { IDENTITY } from "./log-lab.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LIMITS, type LogEntry, NO_LOGGER } from "@dister/types/internal";
+import { LIMITS, type LogEntry, NO_LOGGER } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
 import { type DiskLog, NodeFileSystem, openLog } from "../src/index.ts";
 import { IDENTITY } from "./log-lab.ts";

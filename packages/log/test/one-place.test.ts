@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { expectedEntries, HARD, logOf } from "./damage-lab.ts";
 import { DATA_OFFSET, type LogLab } from "./log-lab.ts";

@@ -7,7 +7,7 @@ import {
   type FileSystem,
   type Logger,
   NO_LOGGER,
-} from "@dister/types/internal";
+} from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { type DiskLog, openLog } from "../src/index.ts";
 import { DATA_OFFSET, FIRST_RECORDS_END, IDENTITY, LogLab } from "./log-lab.ts";

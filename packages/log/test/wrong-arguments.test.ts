@@ -11,14 +11,8 @@ import {
   worksOrIsRefused,
   wrongCalls,
 } from "@dister/testing/internal";
-import {
-  HARD_STATE_START,
-  type HardState,
-  LOG_START,
-  type LogEntry,
-  type LogPosition,
-  NO_LOGGER,
-} from "@dister/types/internal";
+import { type HardState, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types";
+import { HARD_STATE_START, LOG_START } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import * as api from "../src/index.ts";
 import { type DiskLog, type GivenWrite, LOG_DEFAULTS, NodeFileSystem, openLog } from "../src/index.ts";

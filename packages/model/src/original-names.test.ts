@@ -1,4 +1,5 @@
-import type { InstanceConfig, ServiceInstance } from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import type { InstanceConfig } from "@dister/types/internal";
 import { CHECK_FIELDS, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { instance, serviceRecord } from "../test/samples.ts";

@@ -1,18 +1,14 @@
 // Converts between dister's words and those of the system of 2018, for its four routes and its commands. Nothing else uses them.
 
+import { type NodeInfo, RAFT_ROLE, ROLE, type Scheduler, STATUS } from "@dister/types";
 import {
   CHECK_TIMING,
   type CheckType,
   type InstanceView,
-  type NodeInfo,
   type NodeView,
-  RAFT_ROLE,
-  ROLE,
-  type Scheduler,
   type ServiceSettings,
-  STATUS,
-  urlAddress,
 } from "@dister/types/internal";
+import { urlAddress } from "@dister/types/internal/addresses";
 import { mapLazily } from "./collections/map-lazily.ts";
 import { plainCheckOf } from "./services/service.ts";
 

@@ -1,6 +1,14 @@
-import type { LeaseDependency, ServiceInstance } from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import type { LeaseDependency } from "@dister/types/internal";
 import { expect, test } from "vitest";
-import { hasDeadline, isDependencyMet, isExpiredForGood, isForgotten, isLastResortOver, listed } from "../src/index.ts";
+import {
+  hasDeadline,
+  isDependencyMet,
+  isExpiredForGood,
+  isForgotten,
+  isLastResortOver,
+  listed,
+} from "../src/services/service.ts";
 import { checked, instance, serviceRecord } from "./samples.ts";
 
 const THREE_DAYS_MS = 3 * 86_400_000;

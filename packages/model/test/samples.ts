@@ -1,13 +1,7 @@
 // Records as the state machine stores them. A test names only the fields that matter to it.
 
-import type {
-  Access,
-  InstanceChange,
-  Machine,
-  ServiceChange,
-  ServiceInstance,
-  ServiceRecord,
-} from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import type { InstanceChange, Machine, ServiceChange, ServiceRecord } from "@dister/types/internal";
 
 /** A passing instance without checks. */
 export function instance(fields: Partial<ServiceInstance> = {}): ServiceInstance {
@@ -54,15 +48,4 @@ export function machine(fields: Partial<Machine> = {}): Machine {
     modifyIndex: 1,
     ...fields,
   };
-}
-
-export function accessOf(
-  tokens: readonly { name: string; [field: string]: unknown }[],
-  roles: Record<string, object> = {},
-): Access {
-  const all = tokens.map((token) => ({ rules: [], roles: [], ...token }));
-  return {
-    tokens: { named: (name: string) => all.filter((token) => token.name === name) },
-    roles: new Map(Object.entries(roles)),
-  } as unknown as Access;
 }

@@ -1,4 +1,4 @@
-import type { DisterError } from "@dister/types/internal";
+import type { DisterError } from "@dister/types";
 
 /** Callers that wait for an index to be applied. */
 export class AppliedWaiters {

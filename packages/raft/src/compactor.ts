@@ -1,4 +1,4 @@
-import type { LogEntry, Logger, LogStore, StateMachine } from "@dister/types/internal";
+import type { LogEntry, Logger, LogStore, StateMachine } from "@dister/types";
 import { LogSizes } from "./log-sizes.ts";
 
 /** How often the state is checkpointed, and how much of the log is kept when the log is compacted. */

@@ -1,4 +1,4 @@
-import { invalidArgument } from "@dister/types/internal";
+import { invalidArgument } from "@dister/types/internal/arguments";
 
 /** Returns bytes as they are, and a string as UTF-8. @throws DisterError `DISTER_ERR_INVALID` for anything else. */
 export function bytesOf(field: string, value: unknown): Uint8Array {

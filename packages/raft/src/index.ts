@@ -1,5 +1,5 @@
 /** Replicates the state of an application over several processes, with the Raft consensus algorithm. */
-export { DisterError, isDisterError } from "@dister/types/internal";
+export { DisterError, isDisterError } from "@dister/types";
 export type { CompactionOptions } from "./compactor.ts";
 export type { CommandResult } from "./replica/commands.ts";
 export type { Replica, ReplicaEvents, ReplicaMember, ReplicaStatus } from "./replica/replica.ts";

@@ -2,7 +2,7 @@
  * The parts of a replica, for dister's server and simulator. They can change in any release. `RaftNode` trusts its caller with the
  * identity of the node, the safety of membership changes, and the bytes of commands.
  */
-export { COMPACTION_DEFAULTS, type CompactionOptions } from "./compactor.ts";
+export { COMPACTION_DEFAULTS } from "./compactor.ts";
 export type { ComparisonResult, PeerScore } from "./core/comparison-result.ts";
 export { RaftCore } from "./core/core.ts";
 export { RAFT_DEFAULTS, type RaftOptions, raftOptions } from "./core/options.ts";
@@ -17,4 +17,4 @@ export { NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observe
 export type { Applied } from "./proposals.ts";
 export { RaftNode } from "./raft-node.ts";
 export { SCRUB_DEFAULTS, type ScrubOptions } from "./scrubber.ts";
-export { openStateMachine, type StateFunctions } from "./simple-state-machine.ts";
+export { openStateMachine } from "./simple-state-machine.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry } from "@dister/types/internal";
+import type { LogEntry } from "@dister/types";
 
 /** Payload bytes between two recorded positions ("marks"). Sizes are only accurate to this amount. */
 const MARK_BYTES = 1024 * 1024;

@@ -1,4 +1,4 @@
-import { ENTRY_KIND, type LogEntry, type NodeId, type PeerAddress, type Transport } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry, type NodeId, type PeerAddress, type Transport } from "@dister/types";
 import type { RaftCore } from "./core/core.ts";
 
 /**

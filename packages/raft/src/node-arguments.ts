@@ -1,4 +1,16 @@
 // Checks the arguments of `RaftNode`, and adds their defaults. Everything here throws `DISTER_ERR_INVALID`.
+
+import {
+  DisterError,
+  isDisterError,
+  LIMITS,
+  type LogEntry,
+  type Member,
+  type Membership,
+  NO_LOGGER,
+  ROLE,
+} from "@dister/types";
+import { membershipOf, stateVersionOf } from "@dister/types/internal";
 import {
   type ArgumentCheck,
   accepts,
@@ -8,24 +20,14 @@ import {
   checkBytes,
   checkFunction,
   checkHexId,
-  checkMembership,
-  DisterError,
   invalidArgument,
-  isDisterError,
-  LIMITS,
-  type LogEntry,
-  type Member,
-  type Membership,
-  membershipOf,
-  NO_LOGGER,
-  ROLE,
-  stateVersionOf,
   TIMER_MS_MAX,
   withDefaults,
-} from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
+import { systemClock, systemRng } from "@dister/types/system";
 import { COMPACTION_DEFAULTS, type CompactionOptions } from "./compactor.ts";
 import { type RaftOptions, raftOptions } from "./core/options.ts";
+import { checkMembership } from "./identity/membership-check.ts";
 import type { GivenMember, GivenMembership, RaftComponents, RaftNodeOptions } from "./node-options.ts";
 import { NO_OBSERVER } from "./observer.ts";
 import { SCRUB_DEFAULTS, type ScrubOptions } from "./scrubber.ts";

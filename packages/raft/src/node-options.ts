@@ -12,7 +12,7 @@ import type {
   Rng,
   StateMachine,
   Transport,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { CompactionOptions } from "./compactor.ts";
 import type { RaftOptions } from "./core/options.ts";
 import type { CoreStatus } from "./core/status.ts";

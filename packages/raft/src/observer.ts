@@ -1,4 +1,4 @@
-import type { ChunksFrom, Logger, NodeId } from "@dister/types/internal";
+import type { ChunksFrom, Logger, NodeId } from "@dister/types";
 
 /** Result of a snapshot transfer. */
 export interface SnapshotTransfer {

@@ -1,4 +1,5 @@
-import { DisterError, invariant, type LogPosition } from "@dister/types/internal";
+import { DisterError, type LogPosition } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 
 /** Position and result of an applied proposal. */
 export interface Applied<R> extends LogPosition {

@@ -1,9 +1,6 @@
 import {
   type ChunksFrom,
-  checkHexId,
   DisterError,
-  type Freshness,
-  invalidArgument,
   isDisterError,
   type LogEntry,
   type LogPosition,
@@ -11,10 +8,11 @@ import {
   type Membership,
   type NodeId,
   type RaftMessage,
-  type SnapshotHeader,
   type SnapshotOffer,
   type SnapshotReply,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { Freshness, SnapshotHeader } from "@dister/types/internal";
+import { checkHexId, invalidArgument } from "@dister/types/internal/arguments";
 import { AppliedWaiters } from "./applied-waiters.ts";
 import { Compactor } from "./compactor.ts";
 import { RaftCore } from "./core/core.ts";

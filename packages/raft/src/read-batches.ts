@@ -1,4 +1,4 @@
-import { type Clock, DisterError, type Timer } from "@dister/types/internal";
+import { type Clock, DisterError, type Timer } from "@dister/types";
 
 /**
  * How long new reads wait for the previous request before they start their own, in milliseconds. It is longer than a round trip

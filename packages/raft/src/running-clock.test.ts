@@ -1,4 +1,4 @@
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 import { beforeEach, expect, it } from "vitest";
 import { RunningClock } from "./running-clock.ts";
 

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { CoreStatus } from "./core/status.ts";
 
 /** If a timer fires more than this many milliseconds late, the process counts as stalled. */

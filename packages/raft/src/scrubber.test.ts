@@ -1,5 +1,5 @@
 import { ManualClock, MemoryLogStore } from "@dister/testing";
-import { DisterError, type LogCheck, NO_LOGGER } from "@dister/types/internal";
+import { DisterError, type LogCheck, NO_LOGGER } from "@dister/types";
 import { expect, test } from "vitest";
 import { openKeyMap } from "../test/key-map.ts";
 import { Scrubber } from "./scrubber.ts";

@@ -1,11 +1,4 @@
-import {
-  type Clock,
-  DisterError,
-  type Logger,
-  type LogStore,
-  type StateMachine,
-  type Timer,
-} from "@dister/types/internal";
+import { type Clock, DisterError, type Logger, type LogStore, type StateMachine, type Timer } from "@dister/types";
 
 /** Speed of the periodic verification of old log files. */
 export interface ScrubOptions {

@@ -1,27 +1,21 @@
 /** Turns three functions of an application into the full `StateMachine` contract, for a state that fits in memory. */
+
 import {
-  accepts,
-  CONTRACT_CHECKS,
-  checkMethods,
-  checkString,
   DisterError,
-  decodeMembership,
   ENTRY_KIND,
-  invariant,
   LIMITS,
-  LOG_START,
   type LogEntry,
   type LogPosition,
   type Membership,
-  NO_MEMBERSHIP,
   type OutgoingSnapshot,
-  readEntry,
   type SnapshotContent,
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
-} from "@dister/types/internal";
-import { asBuffer } from "@dister/types/internal/system";
+} from "@dister/types";
+import { decodeMembership, invariant, LOG_START, NO_MEMBERSHIP, readEntry } from "@dister/types/internal";
+import { accepts, CONTRACT_CHECKS, checkMethods, checkString } from "@dister/types/internal/arguments";
+import { asBuffer } from "@dister/types/internal/platform";
 import { bytesOf } from "./given-bytes.ts";
 import { checksumOf, type Snapshot, SnapshotFile, type SnapshotPlace } from "./snapshot-file.ts";
 import { TaskQueue } from "./task-queue.ts";

@@ -5,13 +5,8 @@
  */
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
-import {
-  assertNotNewer,
-  DisterError,
-  type FileSystem,
-  type LogPosition,
-  type Membership,
-} from "@dister/types/internal";
+import { DisterError, type FileSystem, type LogPosition, type Membership } from "@dister/types";
+import { assertNotNewer } from "@dister/types/internal";
 
 const FORMAT_VERSION = 1;
 const CHECKSUM_BYTES = 32;

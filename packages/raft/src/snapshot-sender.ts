@@ -8,7 +8,7 @@ import {
   type StateMachine,
   type Timer,
   type Transport,
-} from "@dister/types/internal";
+} from "@dister/types";
 import { CountedChunks, type SnapshotTransfer } from "./observer.ts";
 
 /** How long an interrupted transfer can be resumed, in milliseconds. It is long enough for the receiver to restart. */

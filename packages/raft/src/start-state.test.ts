@@ -1,5 +1,5 @@
 import { MemoryLogStore } from "@dister/testing";
-import { ENTRY_KIND, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types";
 import { expect, test } from "vitest";
 import { openKeyMap } from "../test/key-map.ts";
 import { reconcileLogAndState } from "./start-state.ts";

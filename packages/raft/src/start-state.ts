@@ -1,4 +1,4 @@
-import { DisterError, type Logger, type LogStore, type Membership, type StateMachine } from "@dister/types/internal";
+import { DisterError, type Logger, type LogStore, type Membership, type StateMachine } from "@dister/types";
 import type { CoreStatus } from "./core/status.ts";
 
 /**

@@ -1,4 +1,5 @@
-import type { Clock, Freshness, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
+import type { Freshness } from "@dister/types/internal";
 import type { RaftCore } from "./core/core.ts";
 import type { RaftOptions } from "./core/options.ts";
 

@@ -1,17 +1,14 @@
 import { MemoryLogStore, SeededRng } from "@dister/testing";
 import {
-  decodeMembership,
   ENTRY_KIND,
   type LogEntry,
   type Member,
   type Membership,
-  membershipOf,
-  NO_MEMBERSHIP,
   type NodeId,
   type RaftMessage,
-  type SnapshotHeader,
   type SnapshotReply,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { decodeMembership, membershipOf, NO_MEMBERSHIP, type SnapshotHeader } from "@dister/types/internal";
 import { RaftCore, type RaftOptions, type ReadState, raftOptions } from "../src/internal.ts";
 
 /** Times for tests of the core, independent of the defaults. */

@@ -1,4 +1,4 @@
-import { ENTRY_KIND, type LogEntry, type RaftMessage } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry, type RaftMessage } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { TERM_RISE_MAX, TERM_RISE_PERIOD_MS } from "../src/core/message-check.ts";
 import { nodeId } from "./core-cluster.ts";

@@ -1,5 +1,5 @@
 import { MemoryFileSystem } from "@dister/testing";
-import type { StateMachine } from "@dister/types/internal";
+import type { StateMachine } from "@dister/types";
 import { openStateMachine } from "../src/internal.ts";
 
 export type KeyMap = StateMachine<string> & { get(key: string): string | undefined };

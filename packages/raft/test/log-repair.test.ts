@@ -1,4 +1,5 @@
-import { LOG_START, type RaftMessage } from "@dister/types/internal";
+import type { RaftMessage } from "@dister/types";
+import { LOG_START } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { members, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

@@ -1,15 +1,6 @@
 import { MemoryLogStore, SeededRng } from "@dister/testing";
-import {
-  type Envelope,
-  type HardState,
-  type LogEntry,
-  type LogPosition,
-  type Membership,
-  type NodeId,
-  type RaftMessage,
-  type Rng,
-  voterIds,
-} from "@dister/types/internal";
+import type { HardState, LogEntry, LogPosition, Membership, NodeId, RaftMessage, Rng } from "@dister/types";
+import { type Envelope, voterIds } from "@dister/types/internal";
 import {
   type CoreStatus,
   RaftCore,

@@ -10,12 +10,12 @@ import {
   type LogEntry,
   type Member,
   type Membership,
-  membershipOf,
   NO_LOGGER,
   type NodeId,
   type NodeInfo,
   type TransportReceiver,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { RaftNode, type RaftNodeOptions } from "../src/internal.ts";
 import { nodeId } from "./core-cluster.ts";
 import { type KeyMap, openKeyMap } from "./key-map.ts";

@@ -1,5 +1,5 @@
 import { ManualClock, MemoryNetwork, SeededRng } from "@dister/testing";
-import type { RaftMessage } from "@dister/types/internal";
+import type { RaftMessage } from "@dister/types";
 import { MemoryNode, membersAt, set, until, watch } from "./memory-node.ts";
 
 /** Nodes with components in memory, one clock, and one network. */

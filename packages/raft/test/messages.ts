@@ -1,13 +1,10 @@
+import { ENTRY_KIND, type LogEntry, type LogPosition, type Membership } from "@dister/types";
 import {
   type AppendReply,
   type AppendRequest,
-  ENTRY_KIND,
   encodeMembership,
   type Heartbeat,
   type HeartbeatReply,
-  type LogEntry,
-  type LogPosition,
-  type Membership,
   type VoteReply,
   type VoteRequest,
 } from "@dister/types/internal";

@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { members, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

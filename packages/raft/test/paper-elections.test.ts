@@ -1,5 +1,6 @@
 import { MemoryLogStore, SeededRng } from "@dister/testing";
-import { membershipOf, NO_MEMBERSHIP, type RaftMessage, voterIds } from "@dister/types/internal";
+import type { RaftMessage } from "@dister/types";
+import { membershipOf, NO_MEMBERSHIP, voterIds } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { RaftCore, raftOptions } from "../src/internal.ts";
 import { CoreCluster, member, members, nodeId, TEST_TIMES } from "./core-cluster.ts";

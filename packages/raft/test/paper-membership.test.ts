@@ -1,13 +1,5 @@
-import {
-  ENTRY_KIND,
-  type ErrorCode,
-  isDisterError,
-  LIMITS,
-  type Membership,
-  membershipOf,
-  NO_MEMBERSHIP,
-  voterIds,
-} from "@dister/types/internal";
+import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type Membership } from "@dister/types";
+import { membershipOf, NO_MEMBERSHIP, voterIds } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, members, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

@@ -1,4 +1,4 @@
-import type { RaftMessage } from "@dister/types/internal";
+import type { RaftMessage } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

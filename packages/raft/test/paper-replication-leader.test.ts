@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS, type LogEntry } from "@dister/types/internal";
+import { isDisterError, LIMITS, type LogEntry } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

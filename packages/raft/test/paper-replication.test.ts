@@ -1,4 +1,4 @@
-import type { LogEntry } from "@dister/types/internal";
+import type { LogEntry } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { LoneCore } from "./lone-core.ts";
 import { accepted, append, at, entry, heartbeat, logOf } from "./messages.ts";

@@ -1,4 +1,5 @@
-import { type ErrorCode, isDisterError, membershipOf, type NodeId } from "@dister/types/internal";
+import { type ErrorCode, isDisterError, type NodeId } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

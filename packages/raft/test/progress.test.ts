@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

@@ -1,6 +1,7 @@
 import { SeededRng } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
-import { LIMITS, type Membership, membershipOf, type NodeId } from "@dister/types/internal";
+import { LIMITS, type Membership, type NodeId } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "../src/core/configurations.ts";
 import { quorumSize, reachedByMajority, voteResult } from "../src/core/quorum.ts";

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { ENTRY_KIND } from "@dister/types/internal";
+import { ENTRY_KIND } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { type MemoryNode, set, settle, watch } from "./memory-node.ts";
 import { type Trial, trial } from "./memory-trial.ts";

@@ -1,4 +1,4 @@
-import { ENTRY_KIND } from "@dister/types/internal";
+import { ENTRY_KIND } from "@dister/types";
 import { describe, expect, it, vi } from "vitest";
 import { type MemoryNode, membersAt, settle } from "./memory-node.ts";
 import { deliver, type Trial, trial } from "./memory-trial.ts";

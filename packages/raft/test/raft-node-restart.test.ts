@@ -1,5 +1,6 @@
 import { ManualClock, MemoryNetwork, SeededRng } from "@dister/testing";
-import { DisterError, HARD_STATE_START } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { HARD_STATE_START } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { openKeyMap } from "./key-map.ts";
 import { MemoryNode, membersAt, settle, watch } from "./memory-node.ts";

@@ -1,5 +1,4 @@
-import type { OutgoingSnapshot } from "@dister/types/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS, type OutgoingSnapshot } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { type MemoryNode, membersAt, set, settle, watch } from "./memory-node.ts";
 import { type Trial, trial } from "./memory-trial.ts";

@@ -1,4 +1,5 @@
-import { DisterError, NO_MEMBERSHIP } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { MemoryNode, membersAt, set, settle, watch } from "./memory-node.ts";
 import { deliver, interceptMessages, type Trial, trial } from "./memory-trial.ts";

@@ -1,6 +1,7 @@
 import { SeededRng } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
-import { type LogEntry, type Membership, NO_LOGGER, withMembers } from "@dister/types/internal";
+import { type LogEntry, type Membership, NO_LOGGER } from "@dister/types";
+import { withMembers } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { reconcileLogAndState } from "../src/start-state.ts";
 import { CoreCluster, type SimNode } from "./core-cluster.ts";

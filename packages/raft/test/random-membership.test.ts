@@ -1,6 +1,7 @@
 import { SeededRng } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
-import { isDisterError, type Membership, membershipOf } from "@dister/types/internal";
+import { isDisterError, type Membership } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, nodeId, type SimNode } from "./core-cluster.ts";
 import { Invariants } from "./invariants.ts";

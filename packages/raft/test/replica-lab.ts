@@ -7,7 +7,7 @@ import {
   type MemoryPeer,
   SeededRng,
 } from "@dister/testing";
-import { NO_LOGGER, type NodeInfo, type ReplicaEndpoint, type ReplicaStorage } from "@dister/types/internal";
+import { NO_LOGGER, type NodeInfo, type ReplicaEndpoint, type ReplicaStorage } from "@dister/types";
 import { type Replica, type ReplicaOptions, type StateFunctions, startReplica } from "../src/index.ts";
 import { until, watch } from "./memory-node.ts";
 

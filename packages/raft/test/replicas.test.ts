@@ -1,5 +1,5 @@
 import { type EdgeCall, faultsOfEdge } from "@dister/testing/internal";
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { type Replica, startReplica } from "../src/index.ts";
 import { settle, watch } from "./memory-node.ts";

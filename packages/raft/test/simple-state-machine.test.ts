@@ -1,15 +1,10 @@
 import { createHash } from "node:crypto";
 import { MemoryFileSystem } from "@dister/testing";
-import {
-  ENTRY_KIND,
-  encodeMembership,
-  LIMITS,
-  LOG_START,
-  type LogEntry,
-  type StateMachine,
-} from "@dister/types/internal";
+import { ENTRY_KIND, LIMITS, type LogEntry, type StateMachine } from "@dister/types";
+import { encodeMembership, LOG_START } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import { openStateMachine, type StateFunctions } from "../src/internal.ts";
+import { openStateMachine } from "../src/internal.ts";
+import type { StateFunctions } from "../src/simple-state-machine.ts";
 import { membersAt, settle, watch } from "./memory-node.ts";
 import { trial } from "./memory-trial.ts";
 

@@ -1,4 +1,4 @@
-import { LIMITS, type LogEntry } from "@dister/types/internal";
+import { LIMITS, type LogEntry } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import type { Ready } from "../src/internal.ts";
 import { nodeId } from "./core-cluster.ts";

@@ -1,8 +1,8 @@
 // Calls the Raft node of the internal entry with wrong values, as a caller in JavaScript can.
 import { MemoryFileSystem, MemoryLogStore } from "@dister/testing";
 import { type EdgeCall, faultsOfEdge, publicFunctions, until } from "@dister/testing/internal";
-import { DisterError, NO_LOGGER, type Transport, type TransportReceiver } from "@dister/types/internal";
-import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { DisterError, NO_LOGGER, type Transport, type TransportReceiver } from "@dister/types";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { expect, onTestFinished, test } from "vitest";
 import type { StateFunctions } from "../src/index.ts";
 import * as raft from "../src/internal.ts";

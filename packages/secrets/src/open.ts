@@ -1,6 +1,6 @@
 // Opens the sealed values of an environment. The key files are read at each call, so a new key needs no restart.
 
-import { parseSealed, type Variables } from "@dister/model";
+import { parseSealed, type Variables } from "@dister/model/environment";
 import { keyDirectories, keyFiles, readPrivateKey } from "./private-keys.ts";
 import { environmentOf, invalid, unseal } from "./sealing.ts";
 

@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { DisterError } from "@dister/types/internal";
-import { assertPrivatePath, isReadableByAll, onDisk } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import { assertPrivatePath, isReadableByAll, onDisk } from "@dister/types/internal/files";
 
 /** The file of one private key. The program `age` accepts it as an identity file. */
 export interface KeyFile {

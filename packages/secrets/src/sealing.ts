@@ -1,7 +1,7 @@
 // Encrypts and decrypts one value, in the format of age with X25519 keys (age-encryption.org/v1).
 
-import { sealedText } from "@dister/model";
-import { DisterError } from "@dister/types/internal";
+import { sealedText } from "@dister/model/environment";
+import { DisterError } from "@dister/types";
 
 /**
  * What is encrypted for a secret environment variable. Besides the value, it contains the names of the variable and its service,

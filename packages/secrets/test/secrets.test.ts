@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import { parseEnvironment } from "@dister/model";
+import { parseEnvironment } from "@dister/model/environment";
 import { expect, onTestFinished, test } from "vitest";
 import { createPrivateKey, keyFileName, keyIdOf, openVariables, publicKeyOf, seal } from "../src/index.ts";
 

@@ -1,6 +1,6 @@
 export type { CoreStatus, RaftOptions } from "@dister/raft/internal";
 export { type Identity, IdentityFile } from "@dister/raft/internal/identity";
-export { DisterError, isDisterError } from "@dister/types/internal";
+export { DisterError, isDisterError } from "@dister/types";
 export type { HostNetwork, InterfaceAddress } from "./cluster/discovery/host-network.ts";
 export { type HelloAddress, parsePeerAddress } from "./cluster/discovery/peer-address.ts";
 export { Self } from "./cluster/identity/self.ts";

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { type NodeResource, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { WebSocket } from "ws";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";

@@ -1,6 +1,6 @@
-import { passesOwnChecks } from "@dister/model";
+import { passesOwnChecks } from "@dister/model/services";
 import { until } from "@dister/testing/internal";
-import { ROLE, type ServiceInstance } from "@dister/types/internal";
+import { ROLE, type ServiceInstance } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import type { AgentOptions } from "../src/features/agents/agent.ts";
 import { agentIdOf } from "../src/features/agents/agent-registry.ts";

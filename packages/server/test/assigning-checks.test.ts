@@ -1,14 +1,7 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  type Command,
-  type Member,
-  membershipOf,
-  NO_LOGGER,
-  type NodeId,
-  ROLE,
-  type Service,
-  sleep,
-} from "@dister/types/internal";
+import { type Command, type Member, NO_LOGGER, type NodeId, ROLE, type Service } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { afterEach, describe, expect, it } from "vitest";
 import { HealthMonitor, type HealthOptions } from "../src/features/health/health-monitor.ts";
 import { OneService } from "./one-service.ts";

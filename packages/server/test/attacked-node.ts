@@ -1,4 +1,4 @@
-import { type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type Logger, NO_LOGGER } from "@dister/types";
 
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";

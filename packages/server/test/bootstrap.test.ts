@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import { RAFT_ROLE } from "@dister/types/internal";
+import { RAFT_ROLE } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 

@@ -1,13 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  DisterError,
-  type LogId,
-  NO_LOGGER,
-  type OperationName,
-  type OperationReply,
-  serviceTarget,
-  type WatchEvent,
-} from "@dister/types/internal";
+import { DisterError, type LogId, NO_LOGGER } from "@dister/types";
+import { type OperationName, type OperationReply, serviceTarget, type WatchEvent } from "@dister/types/internal";
 import { ClientCatalog } from "../src/client-node/client-catalog.ts";
 import { ClientReads } from "../src/client-node/client-reads.ts";
 import type { Forwarder } from "../src/client-node/forwarder.ts";

@@ -1,6 +1,6 @@
 import { SeededRng } from "@dister/testing";
 import { sampleOf, until } from "@dister/testing/internal";
-import { DisterError, type KvRecord, logIdIndex } from "@dister/types/internal";
+import { DisterError, type KvRecord, logIdIndex } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import type { KvRecord, Service } from "@dister/types/internal";
+import type { KvRecord, Service } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 

@@ -1,9 +1,10 @@
 import { decodeCommand, encodeCommand } from "@dister/store";
 import { sampleOf, sampleSize } from "@dister/testing/internal";
-import { type Command, isDisterError, LIMITS, type OperationName, ROUTES } from "@dister/types/internal";
+import { type Command, isDisterError, LIMITS } from "@dister/types";
+import { type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { systemClock, systemRng } from "@dister/types/system";
 import { expect, it } from "vitest";
 import type { Handlers } from "../src/dispatch/call.ts";
 import { machineHandlers } from "../src/features/agents/handlers.ts";

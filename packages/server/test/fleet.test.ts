@@ -1,7 +1,8 @@
 // What people and scrapers read of a cluster with 5,000 machines, of which 1,000 are lost, and all others have the same problem.
-import { isAway } from "@dister/model";
+import { isAway } from "@dister/model/services";
 import { until } from "@dister/testing/internal";
-import type { MemberStatus, NodeProblem, OperationReply } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
+import type { MemberStatus, OperationReply } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ClientNodes } from "../src/features/client-nodes/client-nodes.ts";
 import { clientProblemsOf } from "../src/features/problems/problem-list.ts";

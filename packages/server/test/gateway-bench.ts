@@ -1,13 +1,7 @@
 import { decodeCommand } from "@dister/store";
 import { ManualClock } from "@dister/testing";
-import {
-  type Command,
-  type CommandOutcome,
-  type DisterError,
-  type Membership,
-  membershipOf,
-  type StampedCommand,
-} from "@dister/types/internal";
+import type { Command, CommandOutcome, DisterError, Membership, StampedCommand } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { expect } from "vitest";
 import { decodeBatch, encodeResults } from "../src/gateway/forwarded-writes.ts";
 import { Gateway } from "../src/gateway/gateway.ts";

@@ -1,8 +1,8 @@
-import { passesOwnChecks } from "@dister/model";
+import { passesOwnChecks } from "@dister/model/services";
 import { until } from "@dister/testing/internal";
+import type { ChangeEvent } from "@dister/types";
 import type {
   BalanceExplanation,
-  ChangeEvent,
   CheckResults,
   InstanceView,
   ServiceChecks,

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { operationNamed } from "@dister/types/internal/api";
 import { describe, expect, it, vi } from "vitest";
 import { ALL_CALLS } from "./all-calls.ts";

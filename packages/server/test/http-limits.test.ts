@@ -3,7 +3,7 @@ import { Agent, request as httpRequest } from "node:http";
 import { connect } from "node:net";
 import { text as textOf } from "node:stream/consumers";
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ALL_CALLS } from "./all-calls.ts";
 import { MemoryCluster, type Reply, ready, request, type TestNode } from "./memory-cluster.ts";

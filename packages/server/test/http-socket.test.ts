@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { until } from "@dister/testing/internal";
-import { LIMITS, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { SOCKET_PROTOCOL } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket as NodeSocket } from "ws";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { expectError, node, send, useAttackedNode } from "./attacked-node.ts";
 

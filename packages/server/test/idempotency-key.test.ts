@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { until } from "@dister/testing/internal";
-import { LIMITS, NUMBERED_ID_HEADER } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { NUMBERED_ID_HEADER } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 

@@ -3,7 +3,7 @@ import { createKey, newNodeToken, parseJoinToken, publicKeyOf } from "@dister/ce
 import { firstAuthority } from "@dister/certificates/signing";
 import { SteadyClock, until } from "@dister/testing/internal";
 import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+import { systemRng } from "@dister/types/system";
 import { afterAll, expect, it } from "vitest";
 import { Policy } from "../src/dispatch/policy.ts";
 import { tokenOf } from "../src/dispatch/token-secret.ts";

@@ -1,17 +1,8 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { openStore, type Store } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  type Command,
-  DEFAULT_PORTS,
-  DisterError,
-  ENTRY_KIND,
-  type LogEntry,
-  type Member,
-  membershipOf,
-  NO_LOGGER,
-  ROLE,
-} from "@dister/types/internal";
+import { type Command, DisterError, ENTRY_KIND, type LogEntry, type Member, NO_LOGGER, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, membershipOf } from "@dister/types/internal";
 import { ServiceReportsSchema, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { onTestFinished } from "vitest";
 import type { CheckerOptions } from "../src/features/health/checker.ts";

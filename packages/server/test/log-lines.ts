@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from "@dister/types/internal";
+import type { LogFields, Logger } from "@dister/types";
 
 /** Collects log lines. */
 export class LogLines {

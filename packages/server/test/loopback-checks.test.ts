@@ -1,5 +1,6 @@
 import { until } from "@dister/testing/internal";
-import { type ServiceChecks, STATUS } from "@dister/types/internal";
+import { STATUS } from "@dister/types";
+import type { ServiceChecks } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";

@@ -1,5 +1,6 @@
 import { until } from "@dister/testing/internal";
-import { ROLE, stateVersionOf } from "@dister/types/internal";
+import { ROLE } from "@dister/types";
+import { stateVersionOf } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 

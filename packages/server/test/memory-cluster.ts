@@ -1,10 +1,9 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { openStore, type Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
 import { SteadyClock, until } from "@dister/testing/internal";
 import {
-  type ApiError,
   type Clock,
   type Logger,
   NO_LOGGER,
@@ -13,9 +12,9 @@ import {
   type Rng,
   ROLE,
   type Role,
-  withMembers,
-} from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+} from "@dister/types";
+import { type ApiError, withMembers } from "@dister/types/internal";
+import { systemRng } from "@dister/types/system";
 import {
   type AgentOptions,
   type AuditRecord,

@@ -1,4 +1,5 @@
-import { DEFAULT_PORTS, type NodeInfo } from "@dister/types/internal";
+import type { NodeInfo } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 
 /** A server without a cluster. */
 export const nodeInfo = (fields: Partial<NodeInfo>): NodeInfo => ({

@@ -1,4 +1,4 @@
-import type { ChangeEvent, Service, StateReader } from "@dister/types/internal";
+import type { ChangeEvent, Service, StateReader } from "@dister/types";
 import { changeOf } from "./service-of.ts";
 
 /** A state with one service that notifies its listeners of changes. */

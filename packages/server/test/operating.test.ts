@@ -1,6 +1,6 @@
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import type { LogFields, Logger } from "@dister/types/internal";
+import type { LogFields, Logger } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 

@@ -1,4 +1,4 @@
-import type { PeerRpc } from "@dister/types/internal";
+import type { PeerRpc } from "@dister/types";
 import { Peers, type PeersParts } from "../src/peers/peers.ts";
 
 const unexpected = (): Promise<never> => Promise.reject(new Error("unexpected call"));

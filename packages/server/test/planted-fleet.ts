@@ -1,6 +1,6 @@
 // Writes the state of a large fleet straight into one member, so that a test needs no thousands of nodes.
 import { eventually } from "@dister/testing/internal";
-import { type Command, LIMITS } from "@dister/types/internal";
+import { type Command, LIMITS } from "@dister/types";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import type { MemberNode } from "../src/index.ts";
 

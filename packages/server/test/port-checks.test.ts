@@ -1,8 +1,9 @@
 // The leader's connections to the ports of a silent agent. The addresses are only texts: the probes are replaced.
 
 import type { ProbeResult } from "@dister/health";
-import { isHealthy, isLastResort } from "@dister/model";
-import { type InstanceSpec, sleep } from "@dister/types/internal";
+import { isHealthy, isLastResort } from "@dister/model/services";
+import type { InstanceSpec } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { expect, test } from "vitest";
 import { LeaderBench } from "./leader-bench.ts";
 

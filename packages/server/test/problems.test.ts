@@ -1,4 +1,4 @@
-import type { NodeProblem } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";

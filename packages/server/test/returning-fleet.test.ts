@@ -1,7 +1,7 @@
 // A fleet that needs longer than a lease to reach its servers again.
 
-import { isHealthy } from "@dister/model";
-import { LIMITS } from "@dister/types/internal";
+import { isHealthy } from "@dister/model/services";
+import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { LeaderBench } from "./leader-bench.ts";
 

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import { type Member, ROLE } from "@dister/types/internal";
+import { type Member, ROLE } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 

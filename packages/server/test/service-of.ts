@@ -1,11 +1,6 @@
-import { ownStatus } from "@dister/model";
-import {
-  checksOf,
-  type Service,
-  type ServiceChange,
-  type ServiceInstance,
-  type ServiceRecord,
-} from "@dister/types/internal";
+import { ownStatus } from "@dister/model/services";
+import type { Service, ServiceInstance } from "@dister/types";
+import { checksOf, type ServiceChange, type ServiceRecord } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 
 /**

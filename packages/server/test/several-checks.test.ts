@@ -1,7 +1,7 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock } from "@dister/testing";
-import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types/internal";
+import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { Instances } from "../src/features/health/instances.ts";

@@ -1,5 +1,6 @@
 import { until } from "@dister/testing/internal";
-import { LIMITS, type Propagation, type SubscriberList } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { Propagation, SubscriberList } from "@dister/types/internal";
 import { afterAll, describe, expect, it } from "vitest";
 import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";

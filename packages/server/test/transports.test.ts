@@ -1,8 +1,6 @@
 import { sampleOf, until } from "@dister/testing/internal";
+import { type ErrorCode, type Logger, NO_LOGGER } from "@dister/types";
 import {
-  type ErrorCode,
-  type Logger,
-  NO_LOGGER,
   NUMBERED_ID_HEADER,
   type OperationBody,
   type OperationName,

@@ -1,10 +1,11 @@
 // Calls everything that the package exports with wrong values, as a caller in JavaScript can.
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { openStore } from "@dister/store";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/testing";
 import { type EdgeCall, faultsOfEdge, publicFunctions, until } from "@dister/testing/internal";
-import { type Command, DEFAULT_PORTS, NO_LOGGER as logger, membershipOf, ROLE } from "@dister/types/internal";
-import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { type Command, NO_LOGGER as logger, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, membershipOf } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as entry from "../src/index.ts";
 import * as internal from "../src/internal.ts";

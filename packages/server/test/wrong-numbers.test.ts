@@ -2,8 +2,8 @@
 
 import { type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
-import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { type JsonSchema, jsonSchemaOf } from "../src/features/admin/json-schema.ts";
 import { MemoryCluster, type Reply, request } from "./memory-cluster.ts";
 
 const cluster = new MemoryCluster();

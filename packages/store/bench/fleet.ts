@@ -1,8 +1,8 @@
 // Measures what a write costs the state machine in a small and in a large fleet, of which a fifth is away.
 
 import { parseArgs } from "node:util";
-import { CatalogNodes, fullestOwners } from "@dister/model";
-import { LIMITS, NO_LOGGER } from "@dister/types/internal";
+import { CatalogNodes } from "@dister/model/consul-catalog";
+import { LIMITS, NO_LOGGER } from "@dister/types";
 import { openStore } from "../src/index.ts";
 import { Fleet, FREQUENT, nameOf } from "../test/fleet.ts";
 
@@ -24,7 +24,7 @@ const REPEATED: typeof FREQUENT = {
       await fleet.write({ type: "machineMode", name: nameOf(at), mode });
   },
   "the leader writes the time": (fleet) => fleet.write({ type: "serviceStatus", changes: [] }),
-  "the owners are ranked": async ({ store }) => void fullestOwners(store),
+  "the usage of all owners is read": async ({ store }) => void store.owners().map((owner) => store.usage(owner)),
 };
 
 const msByRow = new Map<string, number[]>();

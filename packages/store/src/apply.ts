@@ -1,19 +1,15 @@
-import { parseRequestId, storedRequestId } from "@dister/model";
+import { parseRequestId, storedRequestId } from "@dister/model/access";
 import {
   type ChangeEvent,
   type CommandOutcome,
-  checkBytes,
-  checkInteger,
-  checkObject,
-  checkOneOf,
-  decodeMembership,
   ENTRY_KIND,
   entryLogId,
   type LogEntry,
   type Membership,
-  readEntry,
   type StampedCommand,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { decodeMembership, readEntry } from "@dister/types/internal";
+import { checkBytes, checkInteger, checkObject, checkOneOf } from "@dister/types/internal/arguments";
 import { authorizedCaller } from "./access/commands.ts";
 import { commandGrowth, decodeCommand, definitionOf } from "./commands.ts";
 import { Rejection } from "./core/command.ts";

@@ -1,4 +1,4 @@
-import type { ChangeEvent, Logger, LogId } from "@dister/types/internal";
+import type { ChangeEvent, Logger, LogId } from "@dister/types";
 
 /** Notifies listeners of changes. An exception of a listener is logged, and disturbs neither the store nor other listeners. */
 export class ChangeFeed {

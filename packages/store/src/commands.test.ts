@@ -1,13 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
-import {
-  CHECK_STATUSES,
-  type Command,
-  INSTANCE_MODES,
-  INSTANCE_STATE_FIELDS,
-  LIMITS,
-  type ServiceSpec,
-  type StampedCommand,
-} from "@dister/types/internal";
+import { type Command, LIMITS, type ServiceSpec, type StampedCommand } from "@dister/types";
+import { CHECK_STATUSES, INSTANCE_MODES, INSTANCE_STATE_FIELDS } from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { txn } from "../test/history.ts";

@@ -1,13 +1,7 @@
 import { randomUUID } from "node:crypto";
-import {
-  type Authorization,
-  type Command,
-  checkBytes,
-  checkObject,
-  DisterError,
-  LIMITS,
-  type StampedCommand,
-} from "@dister/types/internal";
+import { type Command, DisterError, LIMITS, type StampedCommand } from "@dister/types";
+import type { Authorization } from "@dister/types/internal";
+import { checkBytes, checkObject } from "@dister/types/internal/arguments";
 import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter } from "./codec/bytes.ts";

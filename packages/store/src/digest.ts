@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { LOG_START, NO_MEMBERSHIP, type Scheduler, type StateDigest } from "@dister/types/internal";
+import type { Scheduler } from "@dister/types";
+import { LOG_START, NO_MEMBERSHIP, type StateDigest } from "@dister/types/internal";
 import { encode } from "./codec/codec.ts";
 import { STATE_HEAD } from "./core/state-head.ts";
 import type { Table } from "./core/table.ts";

@@ -1,6 +1,6 @@
 /** The state machine in SQLite, and the codec of its commands. */
 
-export { DisterError, isDisterError } from "@dister/types/internal";
+export { DisterError, isDisterError } from "@dister/types";
 export { decodeCommand, encodeCommand, type GivenCommand } from "./commands.ts";
 export type { PageQuery } from "./keys/key-view.ts";
 export { openStore } from "./open-store.ts";

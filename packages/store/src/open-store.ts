@@ -1,6 +1,5 @@
-import { TurnScheduler } from "@dister/model";
-import { checkFields } from "@dister/types/internal";
-import { guardedLogger } from "@dister/types/internal/system";
+import { TurnScheduler } from "@dister/model/scheduling";
+import { checkFields, guardedLogger } from "@dister/types/internal/arguments";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { lockPath, prepareFile } from "./sqlite/database-file.ts";
 import { takeFileLock } from "./sqlite/file-lock.ts";

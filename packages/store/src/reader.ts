@@ -1,16 +1,10 @@
-import { compareText, parseRequestId } from "@dister/model";
+import { parseRequestId } from "@dister/model/access";
+import { compareText } from "@dister/model/collections";
 import {
-  type Access,
   type ChangeEvent,
   type Changes,
   type CommandOutcome,
-  checkFunction,
-  checkInteger,
-  checkObject,
-  checkString,
   DisterError,
-  type InstanceName,
-  invalidArgument,
   type KeyVersion,
   type KvRecord,
   type Lease,
@@ -18,16 +12,27 @@ import {
   type Lock,
   type Logger,
   type LogId,
-  type Machine,
-  type OwnerUsage,
-  onlyReads,
   type Scheduler,
   type Service,
   type ServiceInstance,
-  type StateDigest,
   type StateReader,
+} from "@dister/types";
+import {
+  type Access,
+  type InstanceName,
+  type Machine,
+  type OwnerUsage,
+  onlyReads,
+  type StateDigest,
   type TxnCommand,
 } from "@dister/types/internal";
+import {
+  checkFunction,
+  checkInteger,
+  checkObject,
+  checkString,
+  invalidArgument,
+} from "@dister/types/internal/arguments";
 import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { encodeCommand } from "./commands.ts";

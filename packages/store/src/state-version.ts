@@ -1,10 +1,6 @@
-import {
-  assertNotNewer,
-  invalidArgument,
-  type Membership,
-  parseMembership,
-  stateVersionOf,
-} from "@dister/types/internal";
+import type { Membership } from "@dister/types";
+import { assertNotNewer, parseMembership, stateVersionOf } from "@dister/types/internal";
+import { invalidArgument } from "@dister/types/internal/arguments";
 
 /**
  * The newest state version that this release supports. Increase it once per release in which a command, a table, or a rule of

@@ -1,3 +1,4 @@
+import { LIMITS, type Logger, type Scheduler } from "@dister/types";
 import {
   checkBytes,
   checkFields,
@@ -6,10 +7,7 @@ import {
   checkObject,
   checkString,
   invalidArgument,
-  LIMITS,
-  type Logger,
-  type Scheduler,
-} from "@dister/types/internal";
+} from "@dister/types/internal/arguments";
 import { ByteWriter } from "./codec/bytes.ts";
 import { checkedEncode } from "./codec/codec.ts";
 import { SNAPSHOT_META, type SnapshotMeta } from "./snapshot/chunk-list.ts";

@@ -1,14 +1,9 @@
 import {
   type CommandOutcome,
-  checkFunction,
-  checkInteger,
-  completeEntries,
   DisterError,
   type GivenEntry,
-  invalidArgument,
   isDisterError,
   LIMITS,
-  LOG_ID_RANDOM_SIZE,
   type Logger,
   type LogPosition,
   type Membership,
@@ -18,7 +13,9 @@ import {
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { LOG_ID_RANDOM_SIZE } from "@dister/types/internal";
+import { checkFunction, checkInteger, completeEntries, invalidArgument } from "@dister/types/internal/arguments";
 import { applyEntries } from "./apply.ts";
 import { renumber } from "./backup/renumber.ts";
 import { StoreReader } from "./reader.ts";

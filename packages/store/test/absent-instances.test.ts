@@ -1,5 +1,6 @@
-import { isDependencyMet, stateOf } from "@dister/model";
-import type { Command, InstanceConfig } from "@dister/types/internal";
+import { isDependencyMet, stateOf } from "@dister/model/services";
+import type { Command } from "@dister/types";
+import type { InstanceConfig } from "@dister/types/internal";
 import { expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode } from "./check.ts";

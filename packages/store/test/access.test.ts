@@ -1,4 +1,5 @@
-import { type Authorization, type Command, LIMITS, type Token } from "@dister/types/internal";
+import { type Command, LIMITS } from "@dister/types";
+import type { Authorization, Token } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store } from "../src/index.ts";
 import { commandEntry, drain, open, transfer } from "./harness.ts";

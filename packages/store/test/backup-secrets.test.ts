@@ -1,4 +1,5 @@
-import { DisterError, type InstanceConfig, LIMITS, membershipOf, type ServiceSpec } from "@dister/types/internal";
+import { DisterError, LIMITS, type ServiceSpec } from "@dister/types";
+import { type InstanceConfig, membershipOf } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { secretsDecryption, secretsEncryption } from "../src/backup/secrets.ts";
 import { type Store, stateHash } from "../src/index.ts";

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { sampleOf } from "@dister/testing/internal";
-import { type InstanceConfig, type Membership, membershipOf } from "@dister/types/internal";
+import type { Membership } from "@dister/types";
+import { type InstanceConfig, membershipOf } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
 import { backupStream, inspectBackup, restoreBackup, STATE_VERSION } from "../src/internal.ts";

@@ -1,4 +1,5 @@
-import { type Command, LIMITS, type PutOperation } from "@dister/types/internal";
+import { type Command, LIMITS } from "@dister/types";
+import type { PutOperation } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { commandEntry, open, transfer } from "./harness.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

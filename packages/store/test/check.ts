@@ -3,15 +3,13 @@ import { sampleOf } from "@dister/testing/internal";
 import {
   type Command,
   ENTRY_KIND,
-  type InstanceConfig,
   LIMITS,
   type LogEntry,
   type Membership,
-  membershipOf,
   type ServiceSpec,
   type Status,
-  type StatusChange,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { type InstanceConfig, membershipOf, type StatusChange } from "@dister/types/internal";
 import { test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { commandEntry, membershipEntry, open, TIME_MS } from "./harness.ts";

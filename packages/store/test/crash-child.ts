@@ -3,7 +3,7 @@
 // and to one of a hundred other keys or a service, which reveals a state that mixes positions. Regularly runs a
 // checkpoint, reads a
 // snapshot, and restores a newer one.
-import { NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
 import { openStore, type Store } from "../src/index.ts";
 import { crashEntry, FURTHER } from "./crash-entries.ts";
 

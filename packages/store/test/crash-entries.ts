@@ -1,4 +1,4 @@
-import { type Command, ENTRY_KIND, type LogEntry } from "@dister/types/internal";
+import { type Command, ENTRY_KIND, type LogEntry } from "@dister/types";
 import { encodeCommand } from "../src/index.ts";
 
 /** Number of entries by which a restored snapshot is ahead. */

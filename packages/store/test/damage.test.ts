@@ -1,6 +1,7 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { sampleOf } from "@dister/testing/internal";
-import { type Command, ENTRY_KIND, type LogEntry, membershipOf } from "@dister/types/internal";
+import { type Command, ENTRY_KIND, type LogEntry } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { applyEntries } from "../src/apply.ts";
 import type { Table } from "../src/core/table.ts";

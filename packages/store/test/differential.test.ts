@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { sampleSize } from "@dister/testing/internal";
-import type { ChangeEvent } from "@dister/types/internal";
+import type { ChangeEvent } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";

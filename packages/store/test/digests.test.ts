@@ -1,4 +1,4 @@
-import { ENTRY_KIND, type LogEntry } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import { expect, test } from "vitest";
 import { commandEntry, open, setEntry, transfer } from "./harness.ts";
 

@@ -1,15 +1,6 @@
 import { sampleSize, wrongCalls } from "@dister/testing/internal";
-import {
-  CHECK_STATUSES,
-  type Command,
-  type DisterError,
-  INSTANCE_MODES,
-  LIMITS,
-  MACHINE_MODES,
-  PORT_FAILURES,
-  type Rule,
-  type StampedCommand,
-} from "@dister/types/internal";
+import { type Command, type DisterError, LIMITS, type StampedCommand } from "@dister/types";
+import { CHECK_STATUSES, INSTANCE_MODES, MACHINE_MODES, PORT_FAILURES, type Rule } from "@dister/types/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Variant } from "../src/codec/composite.ts";

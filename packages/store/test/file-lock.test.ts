@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { takeFileLock } from "@dister/store";
 import { hasProc } from "@dister/testing/internal";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 let directory: string;

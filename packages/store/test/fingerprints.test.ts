@@ -1,4 +1,4 @@
-import type { Command } from "@dister/types/internal";
+import type { Command } from "@dister/types";
 import { expect, test } from "vitest";
 import { encodeCommand } from "../src/index.ts";
 import { commandEntry, open, TIME_MS, transfer } from "./harness.ts";

@@ -1,17 +1,8 @@
 // A store with the machines of a fleet, and the writes that such a fleet causes. A test and a benchmark share it.
 
-import { NODE_CHECKS_SERVICE } from "@dister/model";
-import {
-  type Command,
-  ENTRY_KIND,
-  type InstanceConfig,
-  NO_LOGGER,
-  NODE_ROLE,
-  nodeTokenName,
-  ROLE,
-  type StatusChange,
-  type Token,
-} from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { type Command, ENTRY_KIND, NO_LOGGER, ROLE } from "@dister/types";
+import { type InstanceConfig, NODE_ROLE, nodeTokenName, type StatusChange, type Token } from "@dister/types/internal";
 import { encodeCommand, openStore, type Store } from "../src/index.ts";
 
 const SERVICES = ["api", "cache", "web", "worker"];

@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import {
   type Command,
   ENTRY_KIND,
-  encodeMembership,
   type LogEntry,
   type Membership,
   NO_LOGGER,
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { encodeMembership } from "@dister/types/internal";
 import { expect, onTestFinished } from "vitest";
 import { encodeCommand, openStore, type Store } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";

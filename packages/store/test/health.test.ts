@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
-import { isInDoubt } from "@dister/model";
+import { isInDoubt } from "@dister/model/services";
 import { sampleSize } from "@dister/testing/internal";
-import { HEALTH_STATES, type Health, type ServiceSpec } from "@dister/types/internal";
+import type { ServiceSpec } from "@dister/types";
+import { HEALTH_STATES, type Health } from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type HealthEvent, TRANSITIONS } from "../src/services/health.ts";

@@ -1,13 +1,10 @@
+import { type Command, LIMITS, type LogEntry, type ServiceSpec } from "@dister/types";
 import {
-  type Command,
   type Comparison,
   INSTANCE_MODES,
   type InstanceConfig,
   type LeaseOptions,
-  LIMITS,
-  type LogEntry,
   REDACTED,
-  type ServiceSpec,
   type StatusChange,
   type TxnOperation,
 } from "@dister/types/internal";

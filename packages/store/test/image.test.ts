@@ -1,4 +1,4 @@
-import { NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
 import { expect, test } from "vitest";
 import { openStore } from "../src/index.ts";
 import { open, setEntry } from "./harness.ts";

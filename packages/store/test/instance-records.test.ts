@@ -1,12 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
-import type {
-  Authorization,
-  ChangeEvent,
-  CheckStatus,
-  Command,
-  InstanceConfig,
-  ServiceSpec,
-} from "@dister/types/internal";
+import type { ChangeEvent, Command, ServiceSpec } from "@dister/types";
+import type { Authorization, CheckStatus, InstanceConfig } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -1,13 +1,6 @@
-import { isHealthy } from "@dister/model";
-import {
-  type CheckConfig,
-  type CommandOutcome,
-  type InstanceConfig,
-  LIMITS,
-  type ModeChange,
-  REDACTED,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import { isHealthy } from "@dister/model/services";
+import { type CommandOutcome, LIMITS, type ServiceSpec } from "@dister/types";
+import { type CheckConfig, type InstanceConfig, type ModeChange, REDACTED } from "@dister/types/internal";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode, someService } from "./check.ts";

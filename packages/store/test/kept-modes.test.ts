@@ -1,6 +1,7 @@
 // The mode that an operator has set outlasts the lease of its instance.
-import { listed, MODE_KEPT_MS } from "@dister/model";
-import type { Command, InstanceMode, MachineJoinCommand } from "@dister/types/internal";
+import { listed, MODE_KEPT_MS } from "@dister/model/services";
+import type { Command } from "@dister/types";
+import type { InstanceMode, MachineJoinCommand } from "@dister/types/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";

@@ -1,6 +1,6 @@
 import { SeededRng } from "@dister/testing";
 import { sampleOf } from "@dister/testing/internal";
-import { type ChangeEvent, LIMITS } from "@dister/types/internal";
+import { type ChangeEvent, LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { Ledger } from "../src/core/ledger.ts";
 import { ChangeHistory } from "../src/history/change-history.ts";

@@ -1,11 +1,5 @@
-import {
-  type ChangeEvent,
-  type Command,
-  entryLogId,
-  LIMITS,
-  NEW_LEASE,
-  type TxnOperation,
-} from "@dister/types/internal";
+import { type ChangeEvent, type Command, entryLogId, LIMITS } from "@dister/types";
+import { NEW_LEASE, type TxnOperation } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { commandEntry, drain, open, setEntry, transfer, writeAll } from "./harness.ts";

@@ -1,5 +1,6 @@
-import { NODE_CHECKS_SERVICE } from "@dister/model";
-import type { Command, InstanceConfig } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import type { Command } from "@dister/types";
+import type { InstanceConfig } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { EntryMaker } from "./check.ts";

@@ -1,5 +1,6 @@
-import { isHealthy, isLastResort } from "@dister/model";
-import type { Command, InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types/internal";
+import { isHealthy, isLastResort } from "@dister/model/services";
+import type { Command } from "@dister/types";
+import type { InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types/internal";
 import type { Store } from "../src/index.ts";
 import { type EntryMaker, someNode } from "./check.ts";
 

@@ -1,4 +1,4 @@
-import { listed } from "@dister/model";
+import { listed } from "@dister/model/services";
 import { sampleOf } from "@dister/testing/internal";
 import { expect } from "vitest";
 import { stateHash } from "../src/index.ts";

@@ -1,6 +1,7 @@
 // The health of an instance without an agent, as docs/guides/health-checks.md and docs/reference/agents.md describe it.
 
-import type { Health, InstanceConfig, InstanceName, Service, ServiceInstance } from "@dister/types/internal";
+import type { Service, ServiceInstance } from "@dister/types";
+import type { Health, InstanceConfig, InstanceName } from "@dister/types/internal";
 
 /** The entry that is being applied, and the setting of the service that it changes. */
 export interface Moment {

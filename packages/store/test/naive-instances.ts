@@ -1,13 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import { DisterError, type Service, type ServiceInstance, type ServiceSpec } from "@dister/types";
 import {
-  DisterError,
   type InstanceConfig,
   type InstanceMode,
   type ModeChange,
   REDACTED,
-  type Service,
-  type ServiceInstance,
-  type ServiceSpec,
   type StatusChange,
 } from "@dister/types/internal";
 import {

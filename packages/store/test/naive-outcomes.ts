@@ -1,4 +1,4 @@
-import { type CommandOutcome, DisterError, type KeyVersion } from "@dister/types/internal";
+import { type CommandOutcome, DisterError, type KeyVersion } from "@dister/types";
 
 /** Erases the versions of a key, and the outcomes that contain it. Returns the number of versions. */
 export function purge(

@@ -1,14 +1,5 @@
-import type {
-  Comparison,
-  InstanceConfig,
-  KvRecord,
-  LeaseId,
-  PutOperation,
-  Service,
-  ServiceInstance,
-  ServiceRecord,
-  StateReader,
-} from "@dister/types/internal";
+import type { KvRecord, LeaseId, Service, ServiceInstance, StateReader } from "@dister/types";
+import type { Comparison, InstanceConfig, PutOperation, ServiceRecord } from "@dister/types/internal";
 
 // The parts of the naive state that need no state.
 

@@ -1,29 +1,31 @@
 import { isDeepStrictEqual } from "node:util";
-import { parseRequestId } from "@dister/model";
+import { parseRequestId } from "@dister/model/access";
 import {
   type ChangeEvent,
-  type CheckState,
   type Command,
   type CommandOutcome,
   DisterError,
-  decodeMembership,
   ENTRY_KIND,
   entryLogId,
-  type InstanceName,
   isDisterError,
   type KeyVersion,
   type KvRecord,
   type Lease,
   type LeaseId,
   LIMITS,
-  LOG_START,
   type Lock,
-  type LockClaim,
   type LogEntry,
   type Membership,
   type Service,
   type ServiceInstance,
   type ServiceSpec,
+} from "@dister/types";
+import {
+  type CheckState,
+  decodeMembership,
+  type InstanceName,
+  LOG_START,
+  type LockClaim,
   type StatusChange,
   type TxnCommand,
   type TxnOperation,

@@ -1,4 +1,4 @@
-import type { Command, LogEntry } from "@dister/types/internal";
+import type { Command, LogEntry } from "@dister/types";
 import { expect, test } from "vitest";
 import { decode } from "../src/codec/codec.ts";
 import { encodeCommand, type Store } from "../src/index.ts";

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Command, logIdOf, NEW_LEASE, type TxnOperation } from "@dister/types/internal";
+import { type Command, logIdOf } from "@dister/types";
+import { NEW_LEASE, type TxnOperation } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";

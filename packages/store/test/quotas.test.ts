@@ -1,10 +1,8 @@
 import { sampleSize } from "@dister/testing/internal";
+import { type Command, type CommandOutcome, LIMITS } from "@dister/types";
 import {
   type Amounts,
   ANONYMOUS,
-  type Command,
-  type CommandOutcome,
-  LIMITS,
   NEW_LEASE,
   RESOURCES,
   type Resource,

@@ -1,4 +1,4 @@
-import { type Command, DisterError, LIMITS } from "@dister/types/internal";
+import { type Command, DisterError, LIMITS } from "@dister/types";
 import { afterEach, expect, test, vi } from "vitest";
 import { Rejection } from "../src/core/command.ts";
 import { KEY_COMMANDS } from "../src/keys/commands.ts";

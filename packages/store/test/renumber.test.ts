@@ -1,4 +1,5 @@
-import { type Command, logIdOf, NEW_LEASE } from "@dister/types/internal";
+import { type Command, logIdOf } from "@dister/types";
+import { NEW_LEASE } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { EntryMaker, filling, someNode } from "./check.ts";

@@ -1,4 +1,4 @@
-import type { OutgoingSnapshot } from "@dister/types/internal";
+import type { OutgoingSnapshot } from "@dister/types";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, filling } from "./check.ts";

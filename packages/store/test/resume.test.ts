@@ -1,6 +1,6 @@
 import { closeSync, ftruncateSync, openSync, readdirSync, writeSync } from "node:fs";
 import { sampleOf } from "@dister/testing/internal";
-import { LIMITS, type OutgoingSnapshot } from "@dister/types/internal";
+import { LIMITS, type OutgoingSnapshot } from "@dister/types";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { open, setEntry, textOf, transfer } from "./harness.ts";

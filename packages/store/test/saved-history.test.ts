@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import { LIMITS, NO_LOGGER } from "@dister/types/internal";
+import { LIMITS, NO_LOGGER } from "@dister/types";
 import Database from "better-sqlite3";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
-import { isLastResort } from "@dister/model";
-import { type Command, LIMITS, type ServiceSpec } from "@dister/types/internal";
+import { isLastResort } from "@dister/model/services";
+import { type Command, LIMITS, type ServiceSpec } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
 import { encodeCommand, stateHash } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";

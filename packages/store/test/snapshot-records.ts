@@ -1,4 +1,5 @@
-import { type CommandOutcome, type LogPosition, NO_MEMBERSHIP, type ServiceRecord } from "@dister/types/internal";
+import type { CommandOutcome, LogPosition } from "@dister/types";
+import { NO_MEMBERSHIP, type ServiceRecord } from "@dister/types/internal";
 import { encode } from "../src/codec/codec.ts";
 import { membershipJson } from "../src/core/state-head.ts";
 import type { Table } from "../src/core/table.ts";

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
-import { LIMITS, NO_MEMBERSHIP } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";

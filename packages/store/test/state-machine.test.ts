@@ -1,4 +1,5 @@
-import { entryLogId, LIMITS, membershipOf } from "@dister/types/internal";
+import { entryLogId, LIMITS } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, EntryMaker, filling, someMembership } from "./check.ts";

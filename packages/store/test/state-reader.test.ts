@@ -1,4 +1,4 @@
-import { type ChangeEvent, entryLogId } from "@dister/types/internal";
+import { type ChangeEvent, entryLogId } from "@dister/types";
 import { describe, expect } from "vitest";
 import { check, result, someMembership, someService } from "./check.ts";
 import { transfer } from "./harness.ts";

@@ -1,4 +1,5 @@
-import { type Command, LIMITS, type TxnOperation } from "@dister/types/internal";
+import { type Command, LIMITS } from "@dister/types";
+import type { TxnOperation } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { commandEntry, drain, open, setEntry } from "./harness.ts";
 

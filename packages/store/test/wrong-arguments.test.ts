@@ -1,7 +1,8 @@
 // Calls every public function with the wrong values that JavaScript allows.
 import { SeededRng } from "@dister/testing";
 import { drawWrongCall, publicFunctions, type WrongCall, worksOrIsRefused, wrongCalls } from "@dister/testing/internal";
-import { type Command, type GivenEntry, isDisterError, NO_LOGGER, type TxnCommand } from "@dister/types/internal";
+import { type Command, type GivenEntry, isDisterError, NO_LOGGER } from "@dister/types";
+import type { TxnCommand } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import * as entry from "../src/index.ts";
 import { decodeCommand, encodeCommand, openStore, type Store, stateHash } from "../src/index.ts";

@@ -1,8 +1,8 @@
 /** Processes that exist only on a clock, for tests of a supervisor and of what is built on it. */
 
-import { RELEASE_VARIABLE } from "@dister/model";
-import type { Clock } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
+import { RELEASE_VARIABLE } from "@dister/model/environment";
+import type { Clock } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import type {
   CheckResult,
   Exit,

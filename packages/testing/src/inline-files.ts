@@ -1,4 +1,4 @@
-import type { BackgroundFiles, FileSystem } from "@dister/types/internal";
+import type { BackgroundFiles, FileSystem } from "@dister/types";
 
 /** Implements `background` for a file system that never blocks: each operation runs directly within the call. */
 export function inlineFiles(fileSystem: Omit<FileSystem, "background">): BackgroundFiles {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 
 /**
  * A clock that a test moves. Timers fire in the order of their times, and in a tie in the order of their creation.

@@ -1,4 +1,4 @@
-import { type FileHandle, isDisterError } from "@dister/types/internal";
+import { type FileHandle, isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { MemoryFileSystem } from "./memory-file-system.ts";
 

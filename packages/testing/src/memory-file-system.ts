@@ -1,4 +1,5 @@
-import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem, invariant } from "@dister/types/internal";
+import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { inlineFiles } from "./inline-files.ts";
 import { type CrashChoice, Directory, MemoryInode } from "./memory-inode.ts";
 

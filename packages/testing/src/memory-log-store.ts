@@ -1,16 +1,15 @@
 import {
   DisterError,
-  HARD_STATE_START,
   type HardState,
   LIMITS,
-  LOG_START,
   type LogCheck,
   type LogEntry,
   type LogPosition,
   type LogRecovery,
   type LogStore,
   type LogWrite,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { HARD_STATE_START, LOG_START } from "@dister/types/internal";
 
 /**
  * An in-memory log. Durable data survives {@link MemoryLogStore.crash}; by default every append is durable at once.

@@ -1,4 +1,4 @@
-import type { NodeInfo, RaftMessage, TransportReceiver } from "@dister/types/internal";
+import type { NodeInfo, RaftMessage, TransportReceiver } from "@dister/types";
 import { expect, test } from "vitest";
 import { type PeerLab, type PeerNode, peerRpcConformance } from "./conformance/peer-rpc.ts";
 import type { Trial } from "./conformance/suite.ts";

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, NodeInfo, PeerAddress, Rng } from "@dister/types/internal";
+import type { Clock, NodeId, NodeInfo, PeerAddress, Rng } from "@dister/types";
 import { type MemoryLane, MemoryPeer, type MemoryWires } from "./memory-peer.ts";
 
 /** Behavior of one direction between two nodes. */

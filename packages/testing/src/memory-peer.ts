@@ -5,7 +5,6 @@ import {
   DisterError,
   isDisterError,
   LIMITS,
-  messagePort,
   type NodeId,
   type NodeInfo,
   type PeerAddress,
@@ -18,7 +17,8 @@ import {
   type Timer,
   type Transport,
   type TransportReceiver,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { messagePort } from "@dister/types/internal";
 
 /** A simulated one-way connection between two nodes, which carries one kind of traffic and delivers it in order. */
 export interface MemoryLane {

@@ -1,5 +1,5 @@
 // Lets a test walk all public functions of a package with wrong arguments.
-import { DisterError, isDisterError } from "@dister/types/internal";
+import { DisterError, isDisterError } from "@dister/types";
 import { worksOrIsRefused, wrongCalls } from "./wrong-values.ts";
 
 /** How to call one public function. */

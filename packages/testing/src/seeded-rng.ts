@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 
 /** Reproducible random numbers from a seed (Mulberry32, which has 32 bits of state). */
 export class SeededRng implements Rng {

@@ -1,5 +1,5 @@
 // Wrong arguments, as a caller in JavaScript can pass them, for the tests of a package's edge.
-import { isDisterError, type Rng } from "@dister/types/internal";
+import { isDisterError, type Rng } from "@dister/types";
 
 /** Values of every type, and the numbers that are most often mistaken for a count. */
 export const WRONG_VALUES: readonly unknown[] = Object.freeze([

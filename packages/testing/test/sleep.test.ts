@@ -1,6 +1,6 @@
 // `sleep` belongs to `@dister/types`, whose own tests cannot import the manual clock.
 
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { expect, test } from "vitest";
 import { ManualClock } from "../src/index.ts";
 

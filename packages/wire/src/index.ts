@@ -1,6 +1,6 @@
 /** Frames, messages, handshakes, and connections between dister nodes. */
 
-export { DisterError, isDisterError } from "@dister/types/internal";
+export { DisterError, isDisterError } from "@dister/types";
 export {
   encodeFrame,
   FRAME_FLAG,

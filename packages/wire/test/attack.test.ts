@@ -1,11 +1,12 @@
 import { connect, createServer, type Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { MSG_HEAD, type RaftMessage, type TransportReceiver } from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+import type { RaftMessage, TransportReceiver } from "@dister/types";
+import { systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
 import { encodeFrame, FRAME_KIND, type Frame } from "../src/codec/frame.ts";
 import { FrameDecoder } from "../src/codec/frame-decoder.ts";
 import { encodeMsg } from "../src/codec/msg-codec.ts";
+import { MSG_HEAD } from "../src/codec/msg-head.ts";
 import { encodeRaftFrame } from "../src/codec/raft-codec.ts";
 import type { TcpPeers } from "../src/peers/tcp-peers.ts";
 import { A, B, C, infoOf, Lines, open } from "./lab.ts";

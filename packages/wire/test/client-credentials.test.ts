@@ -1,5 +1,6 @@
 import { until } from "@dister/testing/internal";
-import { groupUri, ROLE } from "@dister/types/internal";
+import { ROLE } from "@dister/types";
+import { groupUri } from "@dister/types/internal";
 import { afterEach, describe, expect, test } from "vitest";
 import type { TcpPeers, TcpPeersOptions } from "../src/index.ts";
 import { authority, nodePem } from "./certificates.ts";

@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { LIMITS, ROLE } from "@dister/types/internal";
+import { LIMITS, ROLE } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerLink } from "../src/peers/peer-link.ts";
 import type { TcpPeers } from "../src/peers/tcp-peers.ts";

@@ -1,12 +1,13 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { LIMITS, NO_LOGGER, type NodeInfo } from "@dister/types";
+import { systemClock, systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
 import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";
 import { FrameDecoder } from "../src/codec/frame-decoder.ts";
 import { encodeMsg } from "../src/codec/msg-codec.ts";
+import { MSG_HEAD } from "../src/codec/msg-head.ts";
 import { encodeRaftFrame } from "../src/codec/raft-codec.ts";
 import { TcpPeers } from "../src/peers/tcp-peers.ts";
 import { A, at, B, C, infoOf, Lines, open, refusal } from "./lab.ts";

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { SteadyClock, until } from "@dister/testing/internal";
-import { LIMITS, NO_LOGGER, type NodeInfo, ROLE } from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+import { LIMITS, NO_LOGGER, type NodeInfo, ROLE } from "@dister/types";
+import { systemRng } from "@dister/types/system";
 import { expect, onTestFinished, test } from "vitest";
 import { encodeCall } from "../src/codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";

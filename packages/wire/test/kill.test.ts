@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { until } from "@dister/testing/internal";
-import { isDisterError, type Ports } from "@dister/types/internal";
+import { isDisterError, type Ports } from "@dister/types";
 import { expect, test } from "vitest";
 import { A, B, open } from "./lab.ts";
 

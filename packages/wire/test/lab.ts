@@ -1,7 +1,7 @@
 import type { PeerLab, PeerNode } from "@dister/testing/conformance";
 import { SteadyClock, until } from "@dister/testing/internal";
-import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types";
+import { systemRng } from "@dister/types/system";
 import {
   type PeerTls,
   TcpPeers,

@@ -1,7 +1,7 @@
 // Each way in which a call or a message can fail to be sent ends in an error that its sender sees.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { DisterError, type RpcHandler } from "@dister/types/internal";
+import { DisterError, type RpcHandler } from "@dister/types";
 import { receive, send, TcpPeers, type TcpPeersOptions } from "@dister/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { A, B, infoOf, Lines, open } from "./lab.ts";

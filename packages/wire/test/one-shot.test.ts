@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { deflateRawSync } from "node:zlib";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { LIMITS, type Msg } from "@dister/types/internal";
+import { LIMITS, type Msg } from "@dister/types";
 import { encodeFrame, encodeMsg, FRAME_FLAG, FRAME_KIND, receive, send } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { A, infoOf } from "./lab.ts";

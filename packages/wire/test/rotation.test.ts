@@ -1,4 +1,4 @@
-import { ROLE } from "@dister/types/internal";
+import { ROLE } from "@dister/types";
 import type { TcpPeersOptions } from "@dister/wire";
 import { expect, test } from "vitest";
 import { authority, nodePem } from "./certificates.ts";

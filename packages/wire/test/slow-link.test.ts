@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { ENTRY_KIND, type RaftMessage } from "@dister/types/internal";
+import { ENTRY_KIND, type RaftMessage } from "@dister/types";
 import { expect, onTestFinished, test } from "vitest";
 import type { TcpPeers } from "../src/index.ts";
 import { A, B, open } from "./lab.ts";

@@ -8,7 +8,7 @@ import {
 } from "node:tls";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { type PeerTls, type TcpPeers, TlsCredentials, type TlsPem } from "@dister/wire";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { authority, certificate, nodePem } from "./certificates.ts";

@@ -2,8 +2,9 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { type EdgeCall, faultsOfEdge, publicFunctions, until } from "@dister/testing/internal";
-import { membershipOf, NO_LOGGER, type RaftMessage, type TransportReceiver } from "@dister/types/internal";
-import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { NO_LOGGER, type RaftMessage, type TransportReceiver } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as entry from "../src/index.ts";
 import * as internal from "../src/internal.ts";

@@ -2,7 +2,7 @@ import { get } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { median } from "./load.ts";
 import { System } from "./systems.ts";
 

@@ -13,7 +13,7 @@ interface Entry {
   readonly typeFiles: readonly string[];
   /**
    * Its types are one file that needs no zod. That is so for the entries that applications use, which are the only ones with
-   * CommonJS, and for `@dister/types/internal`, which all other packages import.
+   * CommonJS, and for the two entries with the contracts of `@dister/types`, which all other packages import.
    */
   readonly isStandalone: boolean;
 }
@@ -48,7 +48,7 @@ function entriesOf(directory: string): Entry[] {
     return {
       source: target["@dister/source"],
       typeFiles: target.require === undefined ? [target.types] : [target.types, target.require.types],
-      isStandalone: target.require !== undefined || (name === "@dister/types" && path === "./internal"),
+      isStandalone: target.require !== undefined || (name === "@dister/types" && [".", "./internal"].includes(path)),
     };
   });
 }

@@ -6,7 +6,7 @@
 
 import { cpSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import type { Options } from "tsup";
 import { SBOM_FILE, writeLicenses } from "./licenses.ts";
@@ -82,6 +82,7 @@ export function programs(names: readonly Program[], sources: Sources = {}): Opti
     esbuildPlugins: [
       openingParts(Object.values(mains)),
       librariesInParts(root),
+      onlyImportedNames,
       withoutFileSearch,
       inlinedScripts,
       accompanyingFiles(names),
@@ -126,6 +127,22 @@ function librariesInParts(root: string): Plugin {
     },
   };
 }
+
+/**
+ * Gives each importer its own copy of an entry of `log`, `store`, and `server`. An entry only lists exports, and its copy keeps those
+ * that the importer names. A shared entry would run all that any importer names, so a client node would load the code of a member.
+ */
+const onlyImportedNames: Plugin = {
+  name: "only-imported-names",
+  setup(builder) {
+    builder.onResolve({ filter: /^@dister\/(log|store|server)\b/ }, async ({ path, kind, importer, resolveDir }) => {
+      // The call below gets here too, without an importer.
+      if (importer === "") return null;
+      const entry = await builder.resolve(path, { kind, resolveDir });
+      return { ...entry, suffix: `?${relative(builder.initialOptions.absWorkingDir!, importer)}` };
+    });
+  },
+};
 
 /** Replaces the four modules with which `disterd` would look for files beside their own source. */
 const withoutFileSearch: Plugin = {

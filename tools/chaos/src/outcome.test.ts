@@ -1,4 +1,4 @@
-import { ERRORS } from "@dister/types/internal";
+import { ERRORS } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { outcomeOf } from "./outcome.ts";
 

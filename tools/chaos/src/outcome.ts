@@ -1,5 +1,5 @@
 import type { Outcome } from "@dister/linearizability";
-import { ERRORS } from "@dister/types/internal";
+import { ERRORS } from "@dister/types";
 
 /** The end of a call: a reply, or a failure. */
 export type CallEvent =

@@ -1,6 +1,6 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { Chance } from "./chance.ts";
 import { nodeDifferences, waitForQuiet } from "./check/equal-nodes.ts";
 import type { FreshnessCounts } from "./check/freshness.ts";

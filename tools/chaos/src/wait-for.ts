@@ -1,5 +1,5 @@
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 
 /** Waits for a condition; returns false on a timeout or when the signal is aborted. */
 export async function waitFor(

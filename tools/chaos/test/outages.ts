@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { ROOT } from "@dister/build";
 import { connect } from "@dister/client";
 import { eventually, until } from "@dister/testing/internal";
-import type { NodeProblem } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
 import {
   balancedAddresses,
   balancedInstances,

@@ -6,7 +6,7 @@ import { CONFLICT_CONDITIONS } from "../../../packages/types/src/base/errors.ts"
 const ROOT = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
-test("the reference explains every condition of a conflict", () => {
+test("docs/reference/errors.md has a row for every condition of a conflict", () => {
   const [section = ""] = read("docs/reference/errors.md").split("### Conflicts")[1]!.split("\n## ");
   expect([...section.matchAll(/^\| `(\w+)`/gm)].map(([, condition]) => condition)).toEqual(CONFLICT_CONDITIONS);
 });

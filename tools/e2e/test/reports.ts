@@ -1,4 +1,4 @@
-import type { InstanceReport } from "@dister/deploy";
+import type { InstanceReport } from "@dister/deploy/internal/browser";
 
 /** A valid report of an instance without processes, for tests that write reports in place of `dister run`. */
 export const IDLE_REPORT: InstanceReport = {

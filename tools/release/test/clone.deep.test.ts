@@ -61,6 +61,7 @@ test("turbo builds one package so that it can be imported, with its types", asyn
 
 test.each([
   ["test", ["vitest.config.ts", "tools/ci/src/before-unit-file.ts", "packages/types/src/index.ts"]],
+  ["lint", ["biome.json", ".oxlintrc.json", "packages/types/src/index.ts"]],
   ["typecheck", ["tsconfig.base.json", "packages/types/src/index.ts"]],
 ])("turbo repeats the task %s of one package only after a change that concerns it", async (task, inputs) => {
   const clone = await freshClone();

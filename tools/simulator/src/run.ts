@@ -1,5 +1,5 @@
 import { stateHash } from "@dister/store";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { Client } from "./clients/client.ts";
 import { Histories } from "./clients/histories.ts";
 import { LeaseClient } from "./clients/lease-client.ts";

@@ -1,13 +1,7 @@
 import type { CoreStatus } from "@dister/raft/internal";
 import { encodeCommand } from "@dister/store";
-import {
-  ENTRY_KIND,
-  encodeMembership,
-  LIMITS,
-  type LogEntry,
-  membershipOf,
-  type RaftMessage,
-} from "@dister/types/internal";
+import { ENTRY_KIND, LIMITS, type LogEntry, type RaftMessage } from "@dister/types";
+import { encodeMembership, membershipOf } from "@dister/types/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { Histories } from "../src/clients/histories.ts";
 import { ElectionSafety } from "../src/invariants/01-election-safety.ts";

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { buildMutant } from "../src/mutations/build.ts";
+import { buildMutant, mutatedSource } from "../src/mutations/build.ts";
 import { MUTATIONS } from "../src/mutations/list.ts";
 
 const SERVER_PARTS = ["gateway", "features/leases", "dispatch"].map((directory) => `packages/server/src/${directory}/`);
@@ -20,9 +19,15 @@ describe("mutations", () => {
     }
   });
 
-  test.each(MUTATIONS)("$name finds the code that it replaces", ({ file, find }) => {
-    const code = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");
-    expect(code.split(find)).toHaveLength(2);
+  test.each(MUTATIONS)("the planted bug $name finds the code that it replaces", (mutation) => {
+    expect(mutatedSource(mutation)).toContain(mutation.replace);
+  });
+
+  test("if its code or its file is gone, the error names the planted bug and the list that defines it", () => {
+    const first = MUTATIONS[0]!;
+    const advice = `update file, find, and replace of "${first.name}" in tools/simulator/src/mutations/core-mutations.ts`;
+    expect(() => mutatedSource({ ...first, find: "missing code" })).toThrow(advice);
+    expect(() => mutatedSource({ ...first, file: "packages/raft/src/gone.ts" })).toThrow(advice);
   });
 
   test("a mutation is rejected if the file does not contain its code exactly once", { tags: "slow" }, async () => {

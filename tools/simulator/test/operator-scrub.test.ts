@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { OPERATOR_FAULTS } from "../src/faults/operator-faults.ts";
 import type { Fault } from "../src/faults/plan.ts";

@@ -7,8 +7,8 @@ import {
   type ErrorCode,
   entryLogId,
   type LogEntry,
-  type Token,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { Token } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { WriteOutcomes } from "../src/invariants/17-write-outcomes.ts";
 import { LeaseExpiry } from "../src/invariants/18-lease-expiry.ts";

@@ -1,6 +1,6 @@
 import type { Client, NewToken } from "@dister/client";
-import type { TokenView } from "@dister/types/internal";
-import { type Amounts, DisterError, isHexId, RESOURCE_NAMES, type Rule } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { type Amounts, isHexId, RESOURCE_NAMES, type Rule, type TokenView } from "@dister/types/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
 import type { Applications } from "../session/applications.ts";

@@ -1,5 +1,5 @@
 import type { OwnerHoldings } from "@dister/client";
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import type { Command } from "commander";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";

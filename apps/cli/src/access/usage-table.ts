@@ -1,4 +1,4 @@
-import { bytesText } from "@dister/model";
+import { bytesText } from "@dister/model/text";
 import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dister/types/internal";
 import { formatTable } from "../terminal/table.ts";
 

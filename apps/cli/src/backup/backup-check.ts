@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { assertFormat, BACKUP, DisterError } from "@dister/types/internal";
-import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
+import { DisterError } from "@dister/types";
+import { assertFormat, BACKUP, type BackupHead } from "@dister/types/internal";
+import { BackupHeadSchema } from "@dister/types/internal/schemas";
 
 /**
  * Verifies the header and the checksum of a backup file while it is transferred. The records in the file are not decoded;

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Client, SnapshotOptions } from "@dister/client";
-import { bytesText, countText, staleBackupText } from "@dister/model";
-import type { BackupHead } from "@dister/types/internal/schemas";
+import { bytesText, countText, staleBackupText } from "@dister/model/text";
+import type { BackupHead } from "@dister/types/internal";
 import { NewFile } from "../files/new-file.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { refused, usageError } from "../terminal/failure.ts";

@@ -1,5 +1,6 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { DisterError, isHexId } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { isHexId } from "@dister/types/internal";
 import type { Applications } from "../session/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";

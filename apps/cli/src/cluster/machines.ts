@@ -1,8 +1,9 @@
 // Lists, drains, and resumes machines.
 
 import type { Client, MachineFilter, WriteOptions } from "@dister/client";
-import { countText, lastInstancesWarning, machineServices } from "@dister/model";
-import { isDisterError } from "@dister/types/internal";
+import { lastInstancesWarning, machineServices } from "@dister/model/services";
+import { countText } from "@dister/model/text";
+import { isDisterError } from "@dister/types";
 import { propagatedReply } from "../service/instances.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";

@@ -1,5 +1,5 @@
 import type { NodeView } from "@dister/client";
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 import type { Column } from "../terminal/table.ts";
 
 /** Columns of `node ls` and `status`. */

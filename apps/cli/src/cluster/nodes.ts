@@ -1,5 +1,5 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { originalNode } from "@dister/model";
+import { originalNode } from "@dister/model/original-names";
 import { repeatable } from "../session/repeatable.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";

@@ -6,8 +6,9 @@ import {
   problemText,
   quorumText,
   UNITS_MS,
-} from "@dister/model";
-import type { ClientStatus, MemberStatus, NodeProblem } from "@dister/types/internal";
+} from "@dister/model/text";
+import type { NodeProblem } from "@dister/types";
+import type { ClientStatus, MemberStatus } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";

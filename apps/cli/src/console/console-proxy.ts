@@ -14,7 +14,8 @@ import https from "node:https";
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream";
 import { object, oneOf, parse, text } from "@dister/model/shape";
-import { LIMITS, SOCKET_PATH, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { SOCKET_PATH, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { WebSocket, WebSocketServer } from "ws";
 
 /** How the proxy reaches a node. */

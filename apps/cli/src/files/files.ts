@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { onDisk } from "@dister/types/internal/system";
+import { onDisk } from "@dister/types/internal/files";
 
 export const exists = existsSync;
 

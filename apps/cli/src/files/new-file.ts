@@ -1,7 +1,7 @@
 import { type FileHandle, link, lstat, open, rename, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
-import { DisterError, diskError } from "@dister/types/internal";
-import { syncDirectory } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import { diskError, syncDirectory } from "@dister/types/internal/files";
 
 /** Only the owner can read the file, because a backup contains the passwords of services. */
 const FILE_MODE = 0o600;

@@ -1,6 +1,6 @@
 import { sep } from "node:path";
 import type { Value, WriteOptions } from "@dister/client";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { durationOption, filled, readInteger, readNonEmpty, readPath } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";

@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { repeatable } from "../session/repeatable.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { usageError } from "../terminal/failure.ts";

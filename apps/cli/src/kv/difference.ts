@@ -1,5 +1,6 @@
 import type { Value } from "@dister/client";
-import { changedNameLines, countText, isEnvironment } from "@dister/model";
+import { changedNameLines, isEnvironment } from "@dister/model/environment";
+import { countText } from "@dister/model/text";
 import { structuredPatch } from "diff";
 import { painted } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";

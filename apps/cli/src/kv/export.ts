@@ -1,6 +1,7 @@
 import { mkdir, rm } from "node:fs/promises";
 import type { Client, KvRecord } from "@dister/client";
-import { countText, exportLine, isExported, isReservedKey } from "@dister/model";
+import { exportLine, isExported, isReservedKey } from "@dister/model/keys";
+import { countText } from "@dister/model/text";
 import { NewFile } from "../files/new-file.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";

@@ -1,7 +1,7 @@
 // Keeps the values of environments out of lists, events, and JSON output, unless the user asks for them.
 
 import type { KvRecord } from "@dister/client";
-import { hiddenLines, isEnvironment } from "@dister/model";
+import { hiddenLines, isEnvironment } from "@dister/model/environment";
 import { encoded } from "./value.ts";
 
 export const SHOW_VALUES = ["--show-values", "Also print the values of variables, which may be passwords"] as const;

@@ -1,5 +1,5 @@
 import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { formatTable, shortened } from "../terminal/table.ts";

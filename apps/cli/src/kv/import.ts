@@ -1,7 +1,9 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
-import { countText, isReservedKey } from "@dister/model";
-import { conflict, LIMITS } from "@dister/types/internal";
+import { isReservedKey } from "@dister/model/keys";
+import { countText } from "@dister/model/text";
+import { LIMITS } from "@dister/types";
+import { conflict } from "@dister/types/internal";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";

@@ -3,7 +3,7 @@
 import { mkdir, readdir, readFile, realpath, stat, unlink, writeFile } from "node:fs/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import type { Value } from "@dister/client";
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
 
 /** In the directory `a`, the file with the value of the key `a`. */

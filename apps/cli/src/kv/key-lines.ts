@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Value } from "@dister/client";
-import { repeatedKey } from "@dister/model";
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { repeatedKey } from "@dister/model/json";
+import { DisterError, LIMITS } from "@dister/types";
 import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";

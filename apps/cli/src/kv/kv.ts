@@ -1,5 +1,5 @@
 import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { Connection } from "../session/connection.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";

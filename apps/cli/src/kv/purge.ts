@@ -1,7 +1,7 @@
 // `dister kv purge`, and the option `--purge` of the commands that replace or delete values.
 
 import type { Client, WriteOptions } from "@dister/client";
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { repeatable } from "../session/repeatable.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";

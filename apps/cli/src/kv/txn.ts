@@ -1,4 +1,5 @@
-import { DisterError, isDisterError, LIMITS, type OperationBody } from "@dister/types/internal";
+import { DisterError, isDisterError, LIMITS } from "@dister/types";
+import type { OperationBody } from "@dister/types/internal";
 import { parseOrThrow, TxnSchema } from "@dister/types/internal/schemas";
 import type { Connection } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";

@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
 import type { Value } from "@dister/client";
-import { repeatedKey, repeatedKeyText } from "@dister/model";
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { repeatedKey, repeatedKeyText } from "@dister/model/json";
+import { DisterError, LIMITS } from "@dister/types";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 

@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { type Command, Option } from "commander";
 import { durationOption, filled, readInteger } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";

@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { durationText, formatDuration } from "@dister/model";
+import { durationText, formatDuration } from "@dister/model/text";
 import type { Reply } from "../terminal/output.ts";
 import { simpleTable } from "../terminal/table.ts";
 

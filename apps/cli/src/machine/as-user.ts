@@ -9,7 +9,7 @@ import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { shellQuoted } from "@dister/model";
+import { shellQuoted } from "@dister/model/text";
 import { codeOfSignal, StartError, startTree } from "@dister/supervisor/internal/processes";
 import { type Input, type Io, type Output, PASSED_SIGNALS } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";

@@ -1,8 +1,9 @@
 // Decides which settings a repeated `init` or `join` changes in the configuration of an existing node.
 
 import { isDeepStrictEqual } from "node:util";
-import { isLoopback } from "@dister/model";
-import { DEFAULT_PORTS, type Ports, writtenAddress } from "@dister/types/internal";
+import type { Ports } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
+import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
 
 /**
  * The settings that the setup commands read from an existing configuration file. All are optional, because an operator may have

@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { pathProblem } from "@dister/types/internal/system";
+import { pathProblem } from "@dister/types/internal/files";
 import type { Io } from "../terminal/io.ts";
 
 /** Directories whose links do not outlast a session or a reboot, such as those of fnm. */

@@ -1,7 +1,7 @@
 // What `dister run` and `dister leave` read about the other processes of a Linux machine.
 
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
-import { writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import { listenFailure, setupError } from "./machine.ts";

@@ -6,17 +6,11 @@ import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { replaceFile } from "@dister/certificates";
-import { isLoopback, localNodeKeyPath } from "@dister/model";
-import {
-  DEFAULT_PORTS,
-  DisterError,
-  FIRST_TOKEN_FILE,
-  NODE_NAME,
-  type Ports,
-  type RoleName,
-  writtenAddress,
-} from "@dister/types/internal";
-import { assertPrivatePath, onDisk } from "@dister/types/internal/system";
+import { localNodeKeyPath } from "@dister/model/access";
+import { DisterError, type Ports } from "@dister/types";
+import { DEFAULT_PORTS, FIRST_TOKEN_FILE, NODE_NAME, type RoleName } from "@dister/types/internal";
+import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
+import { assertPrivatePath, onDisk } from "@dister/types/internal/files";
 import { applyEdits, modify, parse } from "jsonc-parser";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";

@@ -1,6 +1,7 @@
 import type { BalanceOptions, Client, Instance } from "@dister/client";
-import { originalInstance } from "@dister/model";
-import { type BalanceCandidate, writtenAddress } from "@dister/types/internal";
+import { originalInstance } from "@dister/model/original-names";
+import type { BalanceCandidate } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { InvalidArgumentError } from "commander";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";

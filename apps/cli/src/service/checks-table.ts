@@ -1,6 +1,6 @@
 import type { Client, InstanceChecks } from "@dister/client";
-import { NODE_CHECKS_SERVICE } from "@dister/model";
-import type { NodeId } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import type { NodeId } from "@dister/types";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";

@@ -1,15 +1,15 @@
 import { BALANCE_POLICIES, type CheckDefinition, type InstanceDefinition } from "@dister/client";
-import { formatDuration } from "@dister/model";
+import { formatDuration } from "@dister/model/text";
+import { LIMITS } from "@dister/types";
 import {
   CHECK_TYPE_NAMES,
   CHECK_TYPES,
   type InstanceMode,
   joinMeta,
-  LIMITS,
   splitMeta,
   splitTags,
-  writtenAddress,
 } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listSubscribers } from "../kv/subscribers.ts";
 import type { Applications } from "../session/applications.ts";

@@ -1,5 +1,5 @@
-import { redactInstance } from "@dister/model";
-import { DisterError } from "@dister/types/internal";
+import { redactInstance } from "@dister/model/services";
+import { DisterError } from "@dister/types";
 import type { Connection } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import { indented, type Reply } from "../terminal/output.ts";

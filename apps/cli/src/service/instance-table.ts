@@ -1,6 +1,6 @@
 import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
-import { addressKey } from "@dister/model";
-import { writtenAddress } from "@dister/types/internal";
+import { addressKey } from "@dister/model/services";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";

@@ -1,7 +1,7 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
-import { formatDuration } from "@dister/model";
+import { formatDuration } from "@dister/model/text";
 import type { InstanceMode } from "@dister/types/internal";
-import { writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Applications, InstancePlace } from "../session/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";

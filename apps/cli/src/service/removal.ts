@@ -1,8 +1,8 @@
 // `dister service rm`. A program that holds a lease registers its instance again, so a removal alone does not end that instance.
 
 import type { Client, Instance } from "@dister/client";
-import { countText } from "@dister/model";
-import { isDisterError } from "@dister/types/internal";
+import { countText } from "@dister/model/text";
+import { isDisterError } from "@dister/types";
 import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import { warn } from "../terminal/output.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { type Client, ReplyError, type Service, type ServiceDefinition, type WriteOptions } from "@dister/client";
-import { fromOriginal, originalService } from "@dister/model";
-import { DisterError } from "@dister/types/internal";
+import { fromOriginal, originalService } from "@dister/model/original-names";
+import { DisterError } from "@dister/types";
 import { assertNoRepeatedKey } from "../kv/value.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";

@@ -2,7 +2,8 @@
 // this, and program.ts passes it to those commands.
 
 import type { Client, Instance } from "@dister/client";
-import type { NodeProblem, Rule } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
+import type { Rule } from "@dister/types/internal";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 

@@ -1,4 +1,4 @@
-import { formatDuration, parseDuration } from "@dister/model";
+import { formatDuration, parseDuration } from "@dister/model/text";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 
 export const DAY_MS = 86_400_000;

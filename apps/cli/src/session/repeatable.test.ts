@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { EXIT } from "../terminal/exit-code.ts";
 import { describeError } from "../terminal/failure.ts";

@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 

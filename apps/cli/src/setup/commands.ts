@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types/internal";
+import { LIMITS, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitFlags, withWait } from "../service/commands.ts";
 import type { Applications } from "../session/applications.ts";

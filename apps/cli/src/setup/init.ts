@@ -12,16 +12,9 @@ import {
 } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
 import type { Client } from "@dister/client";
-import {
-  DEFAULT_PORTS,
-  isDisterError,
-  type Membership,
-  NODE_ROLE,
-  newTokenSecret,
-  nodeTokenName,
-  tokenIdOf,
-} from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+import { isDisterError, type Membership } from "@dister/types";
+import { DEFAULT_PORTS, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } from "@dister/types/internal";
+import { systemRng } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { portsFrom } from "../machine/config-changes.ts";
 import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";

@@ -9,7 +9,8 @@ import {
   saveCredentials,
   useInvitation,
 } from "@dister/certificates";
-import { DisterError, isDisterError, type RoleName, tokenIdOf } from "@dister/types/internal";
+import { DisterError, isDisterError } from "@dister/types";
+import { type RoleName, tokenIdOf } from "@dister/types/internal";
 import { exists, readText } from "../files/files.ts";
 import type { ServerAddress } from "../machine/config-changes.ts";
 import { asideSuffix, Machine, type MachineOptions, setupError } from "../machine/machine.ts";

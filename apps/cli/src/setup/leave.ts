@@ -2,8 +2,9 @@
 
 import { renameSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
-import { onDisk } from "@dister/types/internal/system";
+import { isDisterError } from "@dister/types";
+import { nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
+import { onDisk } from "@dister/types/internal/files";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
 import { exists, readText } from "../files/files.ts";
 import { asideSuffix, Machine, setupError } from "../machine/machine.ts";

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@dister/client";
 import { REMOVED_REASON } from "@dister/types/internal";
-import { onDisk } from "@dister/types/internal/system";
+import { onDisk } from "@dister/types/internal/files";
 import { exists } from "../files/files.ts";
 import type { Account } from "../machine/as-user.ts";
 import { lastingPath } from "../machine/lasting-path.ts";

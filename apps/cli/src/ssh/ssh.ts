@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { durationText, shellQuoted } from "@dister/model";
+import { durationText, shellQuoted } from "@dister/model/text";
 import { codeOfSignal } from "@dister/supervisor/internal/processes";
 import { withoutCredentials } from "../terminal/credentials.ts";
 import { EXIT } from "../terminal/exit-code.ts";

@@ -1,14 +1,11 @@
 import { existsSync } from "node:fs";
 import { ReplyError } from "@dister/client";
-import { isEnvironment, isLoopback, localNodeKeyPath } from "@dister/model";
+import { localNodeKeyPath } from "@dister/model/access";
+import { isEnvironment } from "@dister/model/environment";
 import { StartError } from "@dister/supervisor/internal/processes";
-import {
-  type ConflictCondition,
-  DEFAULT_PORTS,
-  DisterError,
-  type ErrorCode,
-  isDisterError,
-} from "@dister/types/internal";
+import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
+import { type ConflictCondition, DEFAULT_PORTS } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { printable } from "./table.ts";

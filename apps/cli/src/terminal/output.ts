@@ -1,5 +1,5 @@
 import type { ReplyMetadata } from "@dister/client";
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 import { colored } from "./colors.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Failure } from "./failure.ts";

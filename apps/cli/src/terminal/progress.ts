@@ -1,5 +1,5 @@
-import type { Clock } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import type { Clock } from "@dister/types";
+import { systemClock } from "@dister/types/system";
 import type { Io } from "./io.ts";
 
 const INTERVAL_MS = 200;

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import type { Command } from "commander";
 import { readInteger, readPath, readPort } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { assertNodeVersion } from "@dister/types/internal/system";
+import { assertNodeVersion } from "@dister/types/internal/platform";
 import { PACKAGE_DIRECTORY } from "../version.ts";
 
 /**

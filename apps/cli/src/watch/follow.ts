@@ -1,5 +1,5 @@
 import type { WatchEvent, Watched, WatchOptions } from "@dister/client";
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import { type ShowFlag, shownRecord } from "../kv/hidden.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { type Io, onEnding } from "../terminal/io.ts";

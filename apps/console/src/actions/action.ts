@@ -1,4 +1,4 @@
-import { shellQuoted } from "@dister/model";
+import { shellQuoted } from "@dister/model/text";
 import type { Change } from "../model/value.ts";
 
 export interface Field {

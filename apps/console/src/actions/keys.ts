@@ -1,6 +1,7 @@
 import type { KvRecord } from "@dister/client";
-import { commandLine, countText, isEnvironment, shellQuoted } from "@dister/model";
-import { LIMITS } from "@dister/types/internal";
+import { isEnvironment } from "@dister/model/environment";
+import { commandLine, countText, shellQuoted } from "@dister/model/text";
+import { LIMITS } from "@dister/types";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
 import { editedValue } from "../model/value.ts";

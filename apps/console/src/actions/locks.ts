@@ -1,5 +1,5 @@
 import type { LockView } from "@dister/client";
-import { commandLine } from "@dister/model";
+import { commandLine } from "@dister/model/text";
 import { client, denied } from "../live/session.ts";
 import type { Action } from "./action.ts";
 

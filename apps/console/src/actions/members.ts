@@ -1,5 +1,6 @@
 import type { MachineView, NodeView } from "@dister/client";
-import { bytesText, commandLine, lastInstancesWarning } from "@dister/model";
+import { lastInstancesWarning } from "@dister/model/services";
+import { bytesText, commandLine } from "@dister/model/text";
 import { client, denied, health } from "../live/session.ts";
 import type { Status } from "../model/status.ts";
 import type { Action } from "./action.ts";

@@ -1,8 +1,8 @@
 // The abort of a rollout, the end of a bake, and the rollback of an application. Each is one write, so it needs no open tab.
 
 import * as deploy from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
+import { commandLine } from "@dister/model/text";
 import { caller, client, denied } from "../live/session.ts";
 import { changesText } from "../model/applications.ts";
 import type { ServiceRollout } from "../model/rollouts.ts";

@@ -1,6 +1,6 @@
 import type { Instance, Service } from "@dister/client";
 import { isSupervised } from "@dister/deploy/internal/browser";
-import { commandLine, countText, shellQuoted } from "@dister/model";
+import { commandLine, countText, shellQuoted } from "@dister/model/text";
 import { client, denied, prefixes } from "../live/session.ts";
 import { isInUse } from "../model/services.ts";
 import type { Action } from "./action.ts";

@@ -1,4 +1,4 @@
-import { commandLine, shellQuoted } from "@dister/model";
+import { commandLine, shellQuoted } from "@dister/model/text";
 import type { Rule, TokenView } from "@dister/types/internal";
 import { caller, client, denied } from "../live/session.ts";
 import type { Action } from "./action.ts";

@@ -1,5 +1,5 @@
 import type { HealthReport } from "@dister/client";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { afterAll, expect, test, vi } from "vitest";
 
 vi.stubGlobal("location", { origin: "http://dister.invalid" });

@@ -1,7 +1,8 @@
 import type { HealthReport } from "@dister/client";
 import { connectToApi } from "@dister/client/internal";
 import { grantedNames, grantedPrefixes } from "@dister/model/deploys";
-import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
+import { ANONYMOUS, RIGHTS, type Right, type Rule } from "@dister/types/internal";
 import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
 

@@ -12,8 +12,8 @@ import {
   type Totals,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { countText } from "@dister/model";
 import { processOfService } from "@dister/model/deploys";
+import { countText } from "@dister/model/text";
 import type { ShownService } from "./services.ts";
 
 export interface WatchedApplication extends Application, Lists {

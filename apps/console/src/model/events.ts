@@ -1,5 +1,6 @@
 import type { WatchEvent } from "@dister/client";
-import { countText, isStartOutput, MEMBER_EVENT_TEXTS } from "@dister/model";
+import { isStartOutput } from "@dister/model/services";
+import { countText, MEMBER_EVENT_TEXTS } from "@dister/model/text";
 import type { MemberEvent } from "@dister/types/internal";
 import { hrefOf } from "./address.ts";
 import { progressText, rolloutTitle, rolloutTone, type ServiceRollout, statusText } from "./rollouts.ts";

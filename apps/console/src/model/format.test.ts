@@ -1,4 +1,4 @@
-import { commandLine } from "@dister/model";
+import { commandLine } from "@dister/model/text";
 import { expect, test } from "vitest";
 import { splitAtCode } from "./format.ts";
 

@@ -1,5 +1,5 @@
 import type { Totals } from "@dister/deploy/internal/browser";
-import { numberText } from "@dister/model";
+import { numberText } from "@dister/model/text";
 
 /** Matches invisible characters, and characters that reorder the surrounding text. Tabs and line feeds do not match. */
 export const HIDDEN = /(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;

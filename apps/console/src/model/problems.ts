@@ -1,7 +1,8 @@
 import type { HealthReport } from "@dister/client";
 import { type Application, addedProblems } from "@dister/deploy/internal/browser";
-import { serviceProblems } from "@dister/model";
-import { NODE_PROBLEMS, type NodeProblem, SEVERITIES } from "@dister/types/internal";
+import { serviceProblems } from "@dister/model/services";
+import type { NodeProblem } from "@dister/types";
+import { NODE_PROBLEMS, SEVERITIES } from "@dister/types/internal";
 import { hrefOf } from "./address.ts";
 import { isInUse, type ShownService, stateOf } from "./services.ts";
 import type { Status } from "./status.ts";

@@ -1,5 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 
 /** The states of instances, most urgent first. */
 export const STATES = [

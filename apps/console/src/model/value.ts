@@ -1,5 +1,5 @@
 import type { KvRecord, Value } from "@dister/client";
-import { fromBase64, toBase64 } from "@dister/model";
+import { fromBase64, toBase64 } from "@dister/model/text";
 
 /** A value for display: bytes as a hex dump, JSON with indentation. */
 export function displayText(value: Value): string {

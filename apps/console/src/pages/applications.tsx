@@ -1,5 +1,5 @@
 import { bakeMode, versionText } from "@dister/deploy/internal/browser";
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { hrefOf } from "../model/address.ts";
 import { isStarting, latelyOf, type WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";

@@ -8,7 +8,7 @@ import {
   type RolloutFailure,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { countText, durationText, numberText } from "@dister/model";
+import { countText, durationText, numberText } from "@dister/model/text";
 import { acceptVersion } from "../actions/rollouts.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { visible } from "../model/format.ts";

@@ -1,5 +1,5 @@
 import { BALANCE_POLICIES, type BalancePolicy, type Service } from "@dister/client";
-import { numberText } from "@dister/model";
+import { numberText } from "@dister/model/text";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";

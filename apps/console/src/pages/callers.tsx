@@ -1,4 +1,4 @@
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { CLIENT_NAME, client } from "../live/session.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";

@@ -1,4 +1,4 @@
-import { countText, numberText, problemText } from "@dister/model";
+import { countText, numberText, problemText } from "@dister/model/text";
 import { route } from "../live/route.ts";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";

@@ -1,5 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, numberText } from "@dister/model";
+import { countText, numberText } from "@dister/model/text";
 import { changeWeight, removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";

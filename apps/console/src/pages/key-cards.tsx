@@ -1,5 +1,5 @@
 import type { KeyHistory, KvRecord, SubscriberView } from "@dister/client";
-import { bytesText, countText } from "@dister/model";
+import { bytesText, countText } from "@dister/model/text";
 import { useMemo, useState } from "preact/hooks";
 import { deleteKey, rollBack } from "../actions/keys.ts";
 import { editKey } from "../live/drafts.ts";

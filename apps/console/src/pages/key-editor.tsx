@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { save, saveCommand } from "../actions/keys.ts";
 import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft } from "../live/drafts.ts";

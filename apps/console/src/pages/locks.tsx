@@ -1,4 +1,4 @@
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 import { holderName, releaseLock } from "../actions/locks.ts";
 import { route } from "../live/route.ts";
 import { client, denied, prefixes } from "../live/session.ts";

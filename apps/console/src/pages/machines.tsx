@@ -1,6 +1,7 @@
 // The lists of machines and of client nodes. A cluster can have thousands, so the node filters them and sends one page.
 import type { MachineFilter, MachineView } from "@dister/client";
-import { machineServices, numberText } from "@dister/model";
+import { machineServices } from "@dister/model/services";
+import { numberText } from "@dister/model/text";
 import { useRef } from "preact/hooks";
 import { toggleMachine } from "../actions/members.ts";
 import { route } from "../live/route.ts";

@@ -1,6 +1,6 @@
 import type { NodeView } from "@dister/client";
-import { durationText, numberText, quorumText } from "@dister/model";
-import { writtenAddress } from "@dister/types/internal";
+import { durationText, numberText, quorumText } from "@dister/model/text";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { removeMember, saveBackup, transferLeadership } from "../actions/members.ts";
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";

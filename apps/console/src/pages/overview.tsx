@@ -1,4 +1,4 @@
-import { countText, problemText, quorumText } from "@dister/model";
+import { countText, problemText, quorumText } from "@dister/model/text";
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";

@@ -1,5 +1,5 @@
 import { type ProcessReport, problemsOf, type RunningInstance } from "@dister/deploy/internal/browser";
-import { bytesText } from "@dister/model";
+import { bytesText } from "@dister/model/text";
 import { applicationDenial } from "../live/use-applications.ts";
 import { isStarting, type WatchedApplication } from "../model/applications.ts";
 import { visible } from "../model/format.ts";

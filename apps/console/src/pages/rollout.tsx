@@ -6,8 +6,8 @@ import {
   releaseWarning,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { countText, durationText, numberText } from "@dister/model";
 import { serviceOfProcess } from "@dister/model/deploys";
+import { countText, durationText, numberText } from "@dister/model/text";
 import { abortRollout } from "../actions/rollouts.ts";
 import { hrefOf } from "../model/address.ts";
 import { changesText, runsLabel, type WatchedApplication } from "../model/applications.ts";

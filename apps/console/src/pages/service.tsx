@@ -1,6 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, durationText, numberText } from "@dister/model";
 import { processOfService } from "@dister/model/deploys";
+import { countText, durationText, numberText } from "@dister/model/text";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";

@@ -1,5 +1,5 @@
 import type { Service } from "@dister/client";
-import { countText, numberText } from "@dister/model";
+import { countText, numberText } from "@dister/model/text";
 import { register } from "../actions/services.ts";
 import { route } from "../live/route.ts";
 import { denied } from "../live/session.ts";

@@ -12,7 +12,7 @@ import {
   type Version,
   withoutRepeats,
 } from "@dister/deploy/internal/browser";
-import { numberText } from "@dister/model";
+import { numberText } from "@dister/model/text";
 import { errorsText, visible } from "../model/format.ts";
 import { Code, Copyable } from "../parts/code.tsx";
 import { Badge } from "../parts/labels.tsx";

@@ -1,4 +1,4 @@
-import { bytesText, numberText } from "@dister/model";
+import { bytesText, numberText } from "@dister/model/text";
 import {
   type AccountUse,
   type NodeResource,

@@ -1,4 +1,4 @@
-import { changedNameLines, hiddenLines, isEnvironment } from "@dister/model";
+import { changedNameLines, hiddenLines, isEnvironment } from "@dister/model/environment";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Change } from "../model/value.ts";

@@ -1,5 +1,5 @@
 import type { NodeView } from "@dister/client";
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 import { signal } from "@preact/signals";
 import { visible } from "../model/format.ts";
 

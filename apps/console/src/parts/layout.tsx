@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import type { ComponentChildren } from "preact";
 import type { Reading } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";

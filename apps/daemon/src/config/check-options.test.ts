@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { checkOptions } from "./check-options.ts";

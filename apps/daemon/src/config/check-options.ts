@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 // program before it can report that they are too old.
 import tls, { type SecureContext } from "node:tls";
 import type { NodeOptions } from "@dister/server";
-import { DisterError, isLoopback, LIMITS } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+import { type Config, DisterError, LIMITS } from "@dister/types";
+import { isLoopback } from "@dister/types/internal/addresses";
 
 /**
  * Options of the health checks, from the configuration and the file descriptor limit of the process.

@@ -1,4 +1,5 @@
-import { DisterError, nearest } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { nearest } from "@dister/types/internal/arguments";
 import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
 
 /** The commands for a stopped node or a backup, each with its flags. A flag is `true` if it takes a value. */

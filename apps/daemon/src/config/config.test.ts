@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseCommandLine } from "./command-line.ts";

@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs";
 import { resolve, sep } from "node:path";
-import { parseDuration, repeatedKey, repeatedKeyText } from "@dister/model";
-import { DisterError, nearest, ROLE } from "@dister/types/internal";
-import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
-import { assertPrivatePath } from "@dister/types/internal/system";
+import { repeatedKey, repeatedKeyText } from "@dister/model/json";
+import { parseDuration } from "@dister/model/text";
+import { type Config, DisterError, ROLE } from "@dister/types";
+import { nearest } from "@dister/types/internal/arguments";
+import { assertPrivatePath } from "@dister/types/internal/files";
+import { CONFIG_DEFAULTS, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured, assertUsableIp } from "./listen-rules.ts";
 import { SECRET_KEYS } from "./secrets.ts";

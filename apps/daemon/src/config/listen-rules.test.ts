@@ -1,4 +1,4 @@
-import { type LogFields, type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/internal/schemas";
 import { expect, it } from "vitest";
 import {

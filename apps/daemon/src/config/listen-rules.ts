@@ -1,9 +1,8 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
-import { isLoopback } from "@dister/model";
-import type { HostNetwork } from "@dister/server";
-import { parsePeerAddress } from "@dister/server/internal/any-role";
-import { DisterError, isDisterError, isOwnMachine, type Logger, ROLE } from "@dister/types/internal";
-import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
+import { type HostNetwork, parsePeerAddress } from "@dister/server";
+import { type Config, DisterError, isDisterError, type Logger, ROLE } from "@dister/types";
+import { isLoopback, isOwnMachine } from "@dister/types/internal/addresses";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { requiresCredentials } from "./secrets.ts";
 
 /**

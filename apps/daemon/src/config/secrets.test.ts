@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type LogFields, type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { warnSecretFlags, withSecretFiles } from "./secrets.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { DisterError, type Logger, ROLE } from "@dister/types/internal";
-import { type Config, ConfigSchema } from "@dister/types/internal/schemas";
+import { type Config, DisterError, type Logger, ROLE } from "@dister/types";
+import { ConfigSchema } from "@dister/types/internal/schemas";
 import { type TlsFiles, warnIfReadable } from "./tls-files.ts";
 
 /**

@@ -1,7 +1,6 @@
-import { isLoopback } from "@dister/model";
-import type { Logger } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
-import { pathProblem } from "@dister/types/internal/system";
+import type { Config, Logger } from "@dister/types";
+import { isLoopback } from "@dister/types/internal/addresses";
+import { pathProblem } from "@dister/types/internal/files";
 import { exposedApis } from "./listen-rules.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 

@@ -1,6 +1,6 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { repeatedKey, repeatedKeyText } from "@dister/model";
+import { repeatedKey, repeatedKeyText } from "@dister/model/json";
 import type { ServiceFiles } from "@dister/server/internal";
 import { parseJsonc } from "./config.ts";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, utimesSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@dister/testing";
-import type { LogFields, Logger } from "@dister/types/internal";
+import type { LogFields, Logger } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeCertificate } from "../../test/certificates.ts";

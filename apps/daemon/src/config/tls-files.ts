@@ -1,7 +1,6 @@
 import { readFile, stat } from "node:fs/promises";
-import { type Clock, DisterError, isDisterError, type Logger, ROLE, type Timer } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
-import { isReadableByAll } from "@dister/types/internal/system";
+import { type Clock, type Config, DisterError, isDisterError, type Logger, ROLE, type Timer } from "@dister/types";
+import { isReadableByAll } from "@dister/types/internal/files";
 import { TlsCredentials } from "@dister/wire";
 
 /** Interval between checks of the files, in milliseconds. */

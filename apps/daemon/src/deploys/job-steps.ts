@@ -2,7 +2,7 @@
 
 import { deployKeys } from "@dister/model/deploys";
 import { object, oneOf, optional, parse, text } from "@dister/model/shape";
-import { DisterError, type StateReader } from "@dister/types/internal";
+import { DisterError, type StateReader } from "@dister/types";
 
 export interface JobStep {
   readonly application: string;

@@ -1,4 +1,4 @@
-import type { KvRecord } from "@dister/types/internal";
+import type { KvRecord } from "@dister/types";
 import { expect, test } from "vitest";
 import { ReportCounts, type ReportingService } from "./report-counts.ts";
 

@@ -5,7 +5,7 @@ import {
   REPORTED_PROBLEMS,
   type ReportedProblem,
 } from "@dister/model/deploys";
-import type { KvRecord, ServiceInstance, StateReader } from "@dister/types/internal";
+import type { KvRecord, ServiceInstance, StateReader } from "@dister/types";
 import { reportedFacts } from "./reported-facts.ts";
 
 export type ReportKeys = Pick<StateReader, "kv" | "kvHasMore">;

@@ -1,4 +1,5 @@
-import type { Command, Right, StateReader } from "@dister/types/internal";
+import type { Command, StateReader } from "@dister/types";
+import type { Right } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { SAMPLES } from "../../test/upgrade/samples.ts";
 import { RunRights } from "./run-rights.ts";

@@ -1,24 +1,27 @@
 // The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a bake,
 // and the progress of a release command.
 
-import { commandLine, isAbsent, shellQuoted } from "@dister/model";
 import { deployKeys, instanceReportKey, processOfService } from "@dister/model/deploys";
+import { isAbsent } from "@dister/model/services";
+import { commandLine, shellQuoted } from "@dister/model/text";
 import type { ConfinedRights, RuleHolder } from "@dister/server/internal";
 import {
-  ANONYMOUS,
   type Command,
   DisterError,
+  type LeaseId,
+  logIdIndex,
+  type ServiceInstance,
+  type StateReader,
+} from "@dister/types";
+import {
+  ANONYMOUS,
   hasSettings,
   type InstanceName,
   type InstanceSetCommand,
-  type LeaseId,
-  logIdIndex,
   type ModeChange,
   NEW_LEASE,
   type Permission,
   type Right,
-  type ServiceInstance,
-  type StateReader,
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types/internal";

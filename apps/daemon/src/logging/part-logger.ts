@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from "@dister/types/internal";
+import type { LogFields, Logger } from "@dister/types";
 
 /** Returns a logger that names a part of the node, such as `store`, in every line. */
 export function partLogger(logger: Logger, part: string): Logger {

@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import type { LogFields, Logger } from "@dister/types/internal";
+import type { LogFields, Logger } from "@dister/types";
 import { beforeEach, expect, it } from "vitest";
 import { partLogger } from "./part-logger.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";

@@ -1,4 +1,4 @@
-import type { Clock, LogFields, Logger } from "@dister/types/internal";
+import type { Clock, LogFields, Logger } from "@dister/types";
 
 /** Maximum number of lines per message within {@link WINDOW_MS}. */
 const LINES_MAX = 20;

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { AgentPlace } from "@dister/types/internal";
-import { bootId } from "@dister/types/internal/system";
+import { bootId } from "@dister/types/internal/platform";
 
 /** Identifies a data directory and the running system, so that the cluster can tell a restart of an agent from a copy of its directory. */
 export function agentPlace(directory: string): AgentPlace {

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, it } from "vitest";
 import { clientNodesMax } from "./client-limit.ts";
 import { memoryBudget } from "./memory.ts";

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import type { MemoryBudget } from "./memory.ts";
 
 /** The memory for one client node that follows this server: its connection, its watches, and their garbage. */

@@ -1,7 +1,7 @@
 import { readdir, stat, statfs } from "node:fs/promises";
 import { join, resolve as resolvePath } from "node:path";
 import type { DiskUsage, HostStats } from "@dister/server/internal";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 
 /** Time limit for measuring the disk, in milliseconds. Metrics and the status must answer even while the disk is blocked. */
 const MEASURE_MS = 1_000;

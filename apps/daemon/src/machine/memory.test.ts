@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { memoryBudget } from "./memory.ts";
 

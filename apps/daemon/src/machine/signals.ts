@@ -1,5 +1,5 @@
 import { writeSync } from "node:fs";
-import type { Logger } from "@dister/types/internal";
+import type { Logger } from "@dister/types";
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT", "SIGQUIT"] as const;
 /** Other servers reopen their logs or upgrade themselves at these signals, so scripts send them out of habit. */

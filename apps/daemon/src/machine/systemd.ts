@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import type { Logger } from "@dister/types/internal";
+import type { Logger } from "@dister/types";
 
 /**
  * Returns a function that tells systemd that the daemon has started. It does nothing outside a unit with `Type=notify`. Node.js cannot

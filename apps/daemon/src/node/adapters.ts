@@ -4,19 +4,12 @@ import { join } from "node:path";
 import { replaceFile } from "@dister/certificates";
 import type { Daemon } from "@dister/consul";
 import type { DnsBackend } from "@dister/dns";
-import { retry } from "@dister/model";
+import { retry } from "@dister/model/scheduling";
 import type { ApiOptions, ClientNode, MemberNode } from "@dister/server";
-import { AdapterServer } from "@dister/server/internal/any-role";
-import {
-  type Clock,
-  DisterError,
-  type HttpAdapter,
-  type Logger,
-  type Rng,
-  type Scheduler,
-  writtenAddress,
-} from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+import { AdapterServer } from "@dister/server/internal";
+import { type Clock, type Config, DisterError, type Logger, type Rng, type Scheduler } from "@dister/types";
+import type { HttpAdapter } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { dataDirectories } from "../offline/data-directories.ts";
 
 interface AdapterParts {

@@ -7,7 +7,8 @@ import { encodeCommand, openStore, takeFileLock } from "@dister/store";
 import { backupStream, STATE_VERSION } from "@dister/store/internal";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types/internal";
+import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
+import { encodeMembership, membershipOf } from "@dister/types/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BackupSchedule } from "./backup-schedule.ts";
 

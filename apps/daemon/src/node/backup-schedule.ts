@@ -2,9 +2,8 @@ import { createReadStream } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { inspectBackup } from "@dister/store/internal";
-import type { Clock, FileSystem, Logger } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+import type { Clock, Config, FileSystem, Logger } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 
 /** Longest time between two checks of the directory, in milliseconds. A failed backup is also repeated after this time. */
 const LOOK_MS = 60_000;

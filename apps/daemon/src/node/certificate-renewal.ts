@@ -13,19 +13,11 @@ import {
   saveCredentials,
   withFirstSecret,
 } from "@dister/certificates";
-import { type Backoff, backoffMs, withJitter } from "@dister/model";
+import { type Backoff, backoffMs, withJitter } from "@dister/model/scheduling";
 import type { HostNetwork } from "@dister/server";
-import {
-  type Authority,
-  type Clock,
-  DisterError,
-  type Logger,
-  type Rng,
-  ROLE,
-  sleep,
-  untilTick,
-} from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+import { type Clock, type Config, DisterError, type Logger, type Rng, ROLE } from "@dister/types";
+import type { Authority } from "@dister/types/internal";
+import { sleep, untilTick } from "@dister/types/internal/timers";
 import { TlsCredentials } from "@dister/wire";
 import { secretList } from "../config/secrets.ts";
 import { FallbackFile } from "./fallback-file.ts";

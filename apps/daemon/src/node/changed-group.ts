@@ -1,8 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Identity } from "@dister/server";
-import { IdentityFile } from "@dister/server/internal/any-role";
-import type { FileSystem } from "@dister/types/internal";
+import { type Identity, IdentityFile } from "@dister/server";
+import type { FileSystem } from "@dister/types";
 
 /**
  * Moves the data directory of a node that has never belonged to a cluster to the configured group, so that an operator can correct

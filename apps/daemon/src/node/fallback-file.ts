@@ -1,6 +1,7 @@
 import { sign } from "node:crypto";
 import { replaceFile } from "@dister/certificates";
-import { type Logger, writtenAddress } from "@dister/types/internal";
+import type { Logger } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { KnownServer } from "./known-servers.ts";
 
 /** A server stays listed for this many updates after it is gone, because a node that is cut off loses its servers one by one. */

@@ -1,4 +1,4 @@
-import type { NodeInfo } from "@dister/types/internal";
+import type { NodeInfo } from "@dister/types";
 import { expect, test, vi } from "vitest";
 import { Handshakes } from "./handshakes.ts";
 

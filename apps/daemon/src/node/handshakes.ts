@@ -1,4 +1,4 @@
-import type { NodeId, NodeInfo, ObservedAddress } from "@dister/types/internal";
+import type { NodeId, NodeInfo, ObservedAddress } from "@dister/types";
 
 interface Observer {
   observe(info: NodeInfo, address?: ObservedAddress): void;

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { replaceFile, serversPath } from "@dister/certificates";
-import { writtenAddress } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+import type { Config } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
 
 const SERVERS_MAX = 10;
 

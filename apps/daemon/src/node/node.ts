@@ -1,27 +1,39 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { consoleDirectory } from "@dister/console";
-import { NodeFileSystem } from "@dister/log/internal/file-system";
-import { TurnScheduler } from "@dister/model";
-import type {
-  AgentOptions,
-  ApiOptions,
-  ClientComponents,
-  HelloAddress,
-  Identity,
-  MemberNode,
-  NodeOptions,
-} from "@dister/server";
-import { ClientNode, IdentityFile, machineNetwork, parsePeerAddress, Self } from "@dister/server/internal/any-role";
-import { STATE_VERSION, takeFileLock } from "@dister/store/internal/any-role";
-import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE, sleep } from "@dister/types/internal";
-import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/internal/schemas";
+import { NodeFileSystem } from "@dister/log";
+import { TurnScheduler } from "@dister/model/scheduling";
 import {
-  assertNodeVersion,
-  systemClock as clock,
-  guardedLogger,
-  systemRng as rng,
-} from "@dister/types/internal/system";
+  type AgentOptions,
+  type ApiOptions,
+  type ClientComponents,
+  ClientNode,
+  type HelloAddress,
+  type Identity,
+  IdentityFile,
+  type MemberNode,
+  type NodeOptions,
+  parsePeerAddress,
+  Self,
+} from "@dister/server";
+import { machineNetwork } from "@dister/server/internal";
+import { takeFileLock } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
+import {
+  type Config,
+  type ConfigInput,
+  DisterError,
+  type FileSystem,
+  type Logger,
+  NO_LOGGER,
+  type Ports,
+  ROLE,
+} from "@dister/types";
+import { guardedLogger } from "@dister/types/internal/arguments";
+import { assertNodeVersion } from "@dister/types/internal/platform";
+import { ConfigSchema, parseOrThrow } from "@dister/types/internal/schemas";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { checkOptions } from "../config/check-options.ts";
 import { assertPossible } from "../config/config.ts";

@@ -1,4 +1,4 @@
-import { exportLine, isExported } from "@dister/model";
+import { exportLine, isExported } from "@dister/model/keys";
 import { restoreBackup } from "@dister/store/internal";
 import type { OfflineParts } from "./offline-parts.ts";
 

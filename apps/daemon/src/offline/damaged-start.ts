@@ -1,13 +1,6 @@
-import {
-  type Clock,
-  DisterError,
-  isDisterError,
-  type NodeInfo,
-  type PeerRpc,
-  RAFT_ROLE,
-  sleep,
-  writtenAddress,
-} from "@dister/types/internal";
+import { type Clock, DisterError, isDisterError, type NodeInfo, type PeerRpc, RAFT_ROLE } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
+import { sleep } from "@dister/types/internal/timers";
 
 /**
  * How long to wait before looking for a leader, in milliseconds. Members dial a node at least once a second. Within a few more

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { DisterError, type FileSystem, isDisterError } from "@dister/types/internal";
+import { DisterError, type FileSystem, isDisterError } from "@dister/types";
 import type { OfflineParts } from "./offline-parts.ts";
 
 /** The data directory of a node, and the temporary directories of offline commands next to it. */

@@ -1,12 +1,11 @@
 import { hostname } from "node:os";
 import type { DiskLog } from "@dister/log";
-import { machineNetwork } from "@dister/server/internal/any-role";
+import { machineNetwork } from "@dister/server/internal";
 import {
+  type Config,
   ENTRY_KIND,
   type EntryKind,
-  encodeMembership,
   LIMITS,
-  LOG_ID_RANDOM_SIZE,
   type LogEntry,
   type LogPosition,
   type Member,
@@ -14,9 +13,8 @@ import {
   type NodeId,
   type Rng,
   ROLE,
-  withMembers,
-} from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+} from "@dister/types";
+import { encodeMembership, LOG_ID_RANDOM_SIZE, withMembers } from "@dister/types/internal";
 import { advertisedIp, reachableAddresses } from "../config/listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { ConfigSources } from "../config/config.ts";
 import { dataDirectories } from "./data-directories.ts";

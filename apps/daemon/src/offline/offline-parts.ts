@@ -1,8 +1,9 @@
 import { createReadStream, rmSync } from "node:fs";
 import { type DiskLog, type LogIdentity, type LogTuning, NodeFileSystem, openLog } from "@dister/log";
 import { openStore, type Store, takeFileLock } from "@dister/store";
-import { DisterError, type FileSystem, NO_LOGGER, type Rng } from "@dister/types/internal";
-import { onDisk, systemClock, systemRng } from "@dister/types/internal/system";
+import { DisterError, type FileSystem, NO_LOGGER, type Rng } from "@dister/types";
+import { onDisk } from "@dister/types/internal/files";
+import { systemClock, systemRng } from "@dister/types/system";
 
 /** Access to disk, log, and database for the offline commands. */
 export interface OfflineParts {

@@ -1,8 +1,7 @@
 import { existsSync } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { inspectBackup } from "@dister/store/internal";
-import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+import { type Config, DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
 import type { CommandLine, OfflineCommand } from "../config/command-line.ts";
 import { assertNoDash, loadConfig } from "../config/config.ts";
 import { withSecretFiles } from "../config/secrets.ts";

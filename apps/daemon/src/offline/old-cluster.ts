@@ -2,18 +2,18 @@ import { hostname } from "node:os";
 import { type HelloAddress, parsePeerAddress } from "@dister/server";
 import { STATE_VERSION } from "@dister/store/internal";
 import {
+  type Config,
   DisterError,
-  drawHexId,
   isDisterError,
   NO_LOGGER,
   type NodeInfo,
   RAFT_ROLE,
   ROLE,
   STATUS,
-  writtenAddress,
-} from "@dister/types/internal";
-import type { BackupHead, Config } from "@dister/types/internal/schemas";
-import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+} from "@dister/types";
+import { type BackupHead, drawHexId } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { peerCredentials } from "../config/secrets.ts";
 import { TlsFiles } from "../config/tls-files.ts";

@@ -4,6 +4,7 @@ import { type Identity, IdentityFile } from "@dister/server";
 import { drawSuccessorId } from "@dister/server/internal";
 import { decodeEntry, startIndex } from "@dister/store/internal";
 import {
+  type Config,
   DisterError,
   type FileSystem,
   isDisterError,
@@ -14,8 +15,7 @@ import {
   logIdOf,
   type Membership,
   ROLE,
-} from "@dister/types/internal";
-import type { Config } from "@dister/types/internal/schemas";
+} from "@dister/types";
 import {
   allowMove,
   backupName,

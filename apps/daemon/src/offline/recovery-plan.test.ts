@@ -1,4 +1,5 @@
-import { type Member, membershipOf } from "@dister/types/internal";
+import type { Member } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { planRecovery, type RecoverableData, type RecoveryPlan } from "./recovery-plan.ts";
 

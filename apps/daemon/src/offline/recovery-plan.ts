@@ -1,11 +1,5 @@
-import {
-  type HardState,
-  type LogPosition,
-  type Member,
-  type Membership,
-  type NodeId,
-  voterIds,
-} from "@dister/types/internal";
+import type { HardState, LogPosition, Member, Membership, NodeId } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 
 /** The log, the state, and the identity of a stopped node. */
 export interface RecoverableData {

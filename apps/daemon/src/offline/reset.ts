@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Identity, IdentityFile } from "@dister/server";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { allowMove, backupName, dataDirectories, LOCK_NAME, moveDirectory, unusable } from "./data-directories.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 

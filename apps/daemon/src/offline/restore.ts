@@ -1,22 +1,19 @@
 import { dirname, join, resolve } from "node:path";
 import { IdentityFile } from "@dister/server";
-import { drawSuccessorId } from "@dister/server/internal";
-import { machineNetwork } from "@dister/server/internal/any-role";
+import { drawSuccessorId, machineNetwork } from "@dister/server/internal";
 import { encodeCommand } from "@dister/store";
 import { inspectBackup, restoreBackup, startIndex } from "@dister/store/internal";
 import {
+  type Config,
   DisterError,
-  drawHexId,
   type LogId,
   logIdIndex,
   logIdOf,
   type Membership,
-  NO_MEMBERSHIP,
   ROLE,
   type Service,
-  type StatusChange,
-} from "@dister/types/internal";
-import type { BackupHead, Config } from "@dister/types/internal/schemas";
+} from "@dister/types";
+import { type BackupHead, drawHexId, NO_MEMBERSHIP, type StatusChange } from "@dister/types/internal";
 import { secretList } from "../config/secrets.ts";
 import {
   allowMove,

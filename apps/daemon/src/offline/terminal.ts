@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import { DisterError, type ErrorCode } from "@dister/types/internal";
+import { DisterError, type ErrorCode } from "@dister/types";
 
 /** Input and output of an offline command. */
 export interface Terminal {

@@ -1,7 +1,7 @@
-import { countText, staleBackupText } from "@dister/model";
+import { countText, staleBackupText } from "@dister/model/text";
 import type { VerifiedBackup } from "@dister/store/internal";
-import { logIdIndex, type Member } from "@dister/types/internal";
-import type { BackupHead } from "@dister/types/internal/schemas";
+import { logIdIndex, type Member } from "@dister/types";
+import type { BackupHead } from "@dister/types/internal";
 import type { Recovered, RecoverFound } from "./recover.ts";
 import type { ResetDone, ResetFound } from "./reset.ts";
 import type { Restored } from "./restore.ts";

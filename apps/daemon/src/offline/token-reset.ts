@@ -1,17 +1,10 @@
 import { dirname, join } from "node:path";
-import { retry } from "@dister/model";
+import { retry } from "@dister/model/scheduling";
 import { type ApiOptions, IdentityFile, type MemberNode } from "@dister/server";
 import { newToken, ROOT_TOKEN } from "@dister/server/internal";
 import { decodeCommand, encodeCommand } from "@dister/store";
-import {
-  type Clock,
-  type Command,
-  FIRST_TOKEN_FILE,
-  type FileSystem,
-  isDisterError,
-  type Logger,
-  type Rng,
-} from "@dister/types/internal";
+import { type Clock, type Command, type FileSystem, isDisterError, type Logger, type Rng } from "@dister/types";
+import { FIRST_TOKEN_FILE } from "@dister/types/internal";
 import { dataDirectories, LOCK_NAME, unusable } from "./data-directories.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 

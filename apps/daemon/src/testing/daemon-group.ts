@@ -2,10 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import type { Child, Ended } from "@dister/testing/internal";
-import { type ReservedPort, reservePort, until } from "@dister/testing/internal";
-import type { Ports } from "@dister/types/internal";
-import type { ConfigInput } from "@dister/types/internal/schemas";
+import { type Child, type Ended, type ReservedPort, reservePort, until } from "@dister/testing/internal";
+import type { ConfigInput, Ports } from "@dister/types";
 import { daemonCommand, TestDirectory } from "./test-directory.ts";
 
 /** Time limit for a health request, in milliseconds. A paused node never replies, so the search for a leader must move on. */

@@ -1,5 +1,5 @@
 import { type Client, connect } from "@dister/client";
-import type { ConfigInput } from "@dister/types/internal/schemas";
+import type { ConfigInput } from "@dister/types";
 import { DaemonGroup } from "./daemon-group.ts";
 
 /** Keys of the configuration file. `Checks.dampingMs` is 0 by default. Paths must be absolute. */

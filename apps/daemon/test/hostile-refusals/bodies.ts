@@ -1,6 +1,7 @@
 // The largest bodies that the API accepts, and the ways to make a body as costly to refuse as its limits allow.
 
-import { LIMITS, type OperationName } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { OperationName } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
 import { KIB, times } from "../hostile-tenant/attack.ts";
 

@@ -4,22 +4,12 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { NODE_JSON, ORIGINAL_ROUTES, PEER_CALLS } from "@dister/server/internal";
+import { jsonSchemaOf, NODE_JSON, ORIGINAL_ROUTES, PEER_CALLS } from "@dister/server/internal";
 import { until } from "@dister/testing/internal";
-import {
-  hexIdOf,
-  LIMITS,
-  NO_LOGGER,
-  type NodeInfo,
-  type OperationName,
-  RAFT_ROLE,
-  ROLE,
-  ROUTES,
-  requestTarget,
-} from "@dister/types/internal";
+import { LIMITS, NO_LOGGER, type NodeInfo, RAFT_ROLE, ROLE } from "@dister/types";
+import { hexIdOf, type OperationName, ROUTES, requestTarget } from "@dister/types/internal";
 import { operationNamed, SMALL_BODY } from "@dister/types/internal/api";
-import { jsonSchemaOf } from "@dister/types/internal/schemas";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { systemClock, systemRng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { expect, onTestFinished } from "vitest";
 import { KIB, times } from "../hostile-tenant/attack.ts";

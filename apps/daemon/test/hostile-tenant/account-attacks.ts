@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { LIMITS, type LockView, type NodeResource } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { LockView, NodeResource } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Attack,

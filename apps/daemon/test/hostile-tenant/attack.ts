@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { type ErrorCode, LIMITS, requestTarget } from "@dister/types/internal";
+import { type ErrorCode, LIMITS } from "@dister/types";
+import { requestTarget } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Answer,

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { DaemonCluster } from "../daemons.ts";
 import { hasEnded, measure, measuredEnv, takePauseMs } from "../measurements.ts";
 import { pairs, sendAll, type Target } from "./attack.ts";

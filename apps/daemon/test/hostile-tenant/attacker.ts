@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { Agent, request as httpRequest } from "node:http";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import type { ApiError, OperationName } from "@dister/types/internal";
-import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { LIMITS, logIdIndex } from "@dister/types";
+import { type ApiError, type OperationName, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { WebSocket } from "ws";
 import { isDelay } from "./delays.ts";
 

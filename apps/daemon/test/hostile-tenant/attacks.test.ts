@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { TestedElsewhere } from "./attack.ts";
 import { ATTACKS } from "./attacks.ts";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
 import {
   type AttacksByLimit,

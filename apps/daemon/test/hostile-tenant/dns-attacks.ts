@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, onTestFinished } from "vitest";
 import {
   type Attack,

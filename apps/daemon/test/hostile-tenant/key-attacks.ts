@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
 import { type AttacksByLimit, expectRefusal, KIB, largest, MIB, nameOf, pairs, sendAll, times } from "./attack.ts";
 import { API_TRANSPORTS, get, HTTP_TRANSPORTS, post, put, remove } from "./attacker.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { expect, onTestFinished } from "vitest";
 import { checkOptions } from "../../src/config/check-options.ts";

@@ -1,5 +1,6 @@
 import { Resolver } from "node:dns/promises";
-import { LIMITS, type OwnerUsage, type Resource } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { OwnerUsage, Resource } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Attack,

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
 import {
   type Attack,

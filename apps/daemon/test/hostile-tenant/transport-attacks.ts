@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
 import { type AttacksByLimit, atEach, expectRefusal, KIB, largest, MIB, nameOf, times } from "./attack.ts";
 import {

@@ -1,4 +1,5 @@
-import type { Command, InstanceConfig, Token } from "@dister/types/internal";
+import type { Command } from "@dister/types";
+import type { InstanceConfig, Token } from "@dister/types/internal";
 
 /** Encrypts the secrets of checks in the saved backups. */
 export const SECRET = "the secret of the saved backups";

@@ -5,15 +5,8 @@ import { basename, join } from "node:path";
 import { IdentityFile } from "@dister/server";
 import { encodeCommand, type Store } from "@dister/store";
 import { backupStream, STATE_VERSION } from "@dister/store/internal";
-import {
-  type Command,
-  DEFAULT_PORTS,
-  ENTRY_KIND,
-  encodeMembership,
-  type LogEntry,
-  membershipOf,
-  ROLE,
-} from "@dister/types/internal";
+import { type Command, ENTRY_KIND, type LogEntry, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, encodeMembership, membershipOf } from "@dister/types/internal";
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 import { VERSION } from "../../src/version.ts";
 import { SAMPLES, SECRET } from "./samples.ts";

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { DiskLog } from "@dister/log";
 import { type Store, stateHash } from "@dister/store";
-import { LIMITS, type LogEntry, type StateDigest } from "@dister/types/internal";
+import { LIMITS, type LogEntry } from "@dister/types";
+import type { StateDigest } from "@dister/types/internal";
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 
 /** The only member of the saved clusters. */

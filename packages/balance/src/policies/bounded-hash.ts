@@ -1,4 +1,4 @@
-import { invalidArgument } from "@dister/types/internal";
+import { invalidArgument } from "@dister/types/internal/arguments";
 import { hashOf, ID_SEED, KEY_SEED, scoreOf, winsTie } from "../rendezvous.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 

@@ -1,4 +1,5 @@
-import { invalidArgument, type Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
+import { invalidArgument } from "@dister/types/internal/arguments";
 import { PositionTree } from "./position-tree.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 

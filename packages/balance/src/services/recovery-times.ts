@@ -1,5 +1,5 @@
-import { isHealthy } from "@dister/model";
-import type { Clock } from "@dister/types/internal";
+import { isHealthy } from "@dister/model/services";
+import type { Clock } from "@dister/types";
 import type { BalancedInstance } from "./balanced-instance.ts";
 
 /**

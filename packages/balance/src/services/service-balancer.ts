@@ -1,5 +1,7 @@
-import { addressKey, isHealthy, isLastResort, SortedList, stateOf } from "@dister/model";
-import { type BalancePolicy, DisterError, type InstanceChange } from "@dister/types/internal";
+import { SortedList } from "@dister/model/collections";
+import { addressKey, isHealthy, isLastResort, stateOf } from "@dister/model/services";
+import { type BalancePolicy, DisterError } from "@dister/types";
+import type { InstanceChange } from "@dister/types/internal";
 import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
 import type { Explanation } from "../explanation.ts";

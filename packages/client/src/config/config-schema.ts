@@ -1,5 +1,5 @@
-import { isEnvironment } from "@dister/model";
-import { DisterError } from "@dister/types/internal";
+import { isEnvironment } from "@dister/model/environment";
+import { DisterError } from "@dister/types";
 import { decodeJson, type Value } from "../connection/values.ts";
 
 /** A schema of Zod, Valibot, ArkType, or any other library with the Standard Schema interface (standardschema.dev). */

@@ -1,13 +1,6 @@
-import {
-  DisterError,
-  isDisterError,
-  LIMITS,
-  type LogId,
-  logIdIndex,
-  type OperationReply,
-  sleep,
-  type WatchEvent,
-} from "@dister/types/internal";
+import { DisterError, isDisterError, LIMITS, type LogId, logIdIndex } from "@dister/types";
+import type { OperationReply, WatchEvent } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { isRetryable } from "../connection/tasks.ts";

@@ -1,4 +1,5 @@
-import { isDisterError, type LogId, sleep } from "@dister/types/internal";
+import { isDisterError, type LogId } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";

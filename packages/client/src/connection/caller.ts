@@ -1,9 +1,8 @@
-import { backoffMs, RequestNumbers } from "@dister/model";
+import { RequestNumbers } from "@dister/model/access";
+import { backoffMs } from "@dister/model/scheduling";
+import { DisterError, type ErrorCode, LIMITS } from "@dister/types";
 import {
   type ApiSuccess,
-  DisterError,
-  type ErrorCode,
-  LIMITS,
   type OperationBody,
   type OperationName,
   type OperationQuery,

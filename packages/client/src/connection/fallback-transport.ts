@@ -1,4 +1,5 @@
-import { DisterError, isDisterError, ROUTES, type Timer } from "@dister/types/internal";
+import { DisterError, isDisterError, type Timer } from "@dister/types";
+import { ROUTES } from "@dister/types/internal";
 import { isNodeFailure } from "./caller.ts";
 import type { Platform } from "./platform.ts";
 import { type Attempt, type Cancel, type EncodedCall, type Outcome, ReplyError, type Transport } from "./transport.ts";

@@ -1,4 +1,5 @@
-import { DisterError, NUMBERED_ID_HEADER, type ReplyMetadata, requestTarget } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { NUMBERED_ID_HEADER, type ReplyMetadata, requestTarget } from "@dister/types/internal";
 import {
   type Attempt,
   type Cancel,

@@ -1,11 +1,5 @@
-import {
-  DisterError,
-  isDisterError,
-  LIMITS,
-  type LogId,
-  type OperationReply,
-  type Timer,
-} from "@dister/types/internal";
+import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import type { OperationReply } from "@dister/types/internal";
 import type { CallOptions, CallParts, Schedule } from "./caller.ts";
 import { assertOptions, checkedInteger } from "./settings.ts";
 import { closedError, isRetryable } from "./tasks.ts";

@@ -11,9 +11,9 @@ import { performance } from "node:perf_hooks";
 import { finished } from "node:stream";
 // The timers are imported, because the tests of an application may replace the global ones.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
-import { isLoopback } from "@dister/model";
-import { isDisterError } from "@dister/types/internal";
-import { assertPrivatePath, readPrivateFile } from "@dister/types/internal/system";
+import { isDisterError } from "@dister/types";
+import { isLoopback } from "@dister/types/internal/addresses";
+import { assertPrivatePath, readPrivateFile } from "@dister/types/internal/files";
 import WebSocket from "ws";
 import type { CallParts } from "./caller.ts";
 import { FallbackTransport, type Link } from "./fallback-transport.ts";

@@ -1,5 +1,5 @@
 import type { RunInstance } from "@dister/model/deploys";
-import type { Clock, Rng } from "@dister/types/internal";
+import type { Clock, Rng } from "@dister/types";
 
 /** Everything that differs between Node.js, browsers, and the simulator. The rest of the client uses nothing else. */
 export interface Platform {

@@ -1,5 +1,6 @@
-import { isLoopback } from "@dister/model";
-import { DEFAULT_PORTS, DisterError, LIMITS, SUBSCRIBER_NAME } from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
+import { DEFAULT_PORTS, SUBSCRIBER_NAME } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 import type { Platform } from "./platform.ts";
 import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 

@@ -1,12 +1,5 @@
-import {
-  type ApiSuccess,
-  DisterError,
-  isDisterError,
-  LIMITS,
-  SOCKET_PATH,
-  SOCKET_PROTOCOL,
-  type Timer,
-} from "@dister/types/internal";
+import { DisterError, isDisterError, LIMITS, type Timer } from "@dister/types";
+import { type ApiSuccess, SOCKET_PATH, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { HttpTransport } from "./http-transport.ts";
 import type { Platform, Socket, SocketListener } from "./platform.ts";
 import type { Settings } from "./settings.ts";

@@ -1,7 +1,6 @@
-import { PROGRESS_MS } from "@dister/model";
+import { PROGRESS_MS } from "@dister/model/watches";
+import type { ClusterId, LogId } from "@dister/types";
 import {
-  type ClusterId,
-  type LogId,
   type WatchBatch,
   type WatchChanges,
   type WatchEvent,

@@ -1,5 +1,6 @@
-import { retry } from "@dister/model";
-import { DisterError, isDisterError, sleep } from "@dister/types/internal";
+import { retry } from "@dister/model/scheduling";
+import { DisterError, isDisterError } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import type { Platform } from "./platform.ts";
 import type { Settings } from "./settings.ts";
 

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { Platform } from "./platform.ts";
 
 /** Returns the current token; empty for none. */

@@ -1,11 +1,5 @@
-import {
-  type ApiError,
-  type ApiSuccess,
-  type CallParameters,
-  DisterError,
-  ERRORS,
-  type OperationName,
-} from "@dister/types/internal";
+import { DisterError, ERRORS } from "@dister/types";
+import type { ApiError, ApiSuccess, CallParameters, OperationName } from "@dister/types/internal";
 
 /** A call as it is sent, the same for all attempts. */
 export interface EncodedCall {

@@ -2,8 +2,8 @@
  * Converts values between the form that applications use and the form of the API, where bytes are base64 and marked by
  * `encoding`.
  */
-import { fromBase64, toBase64 } from "@dister/model";
-import type { KvRecord as EncodedRecord } from "@dister/types/internal";
+import { fromBase64, toBase64 } from "@dister/model/text";
+import type { KvRecord as EncodedRecord } from "@dister/types";
 import { invalid } from "./settings.ts";
 
 /** Text or bytes. A key returns the kind that was written. */

@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS, type LogId } from "@dister/types/internal";
+import { isDisterError, LIMITS, type LogId } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { checkedTtl } from "../connection/lease.ts";
 import { assertFunction, assertOptions } from "../connection/settings.ts";

@@ -1,12 +1,5 @@
-import {
-  conflict,
-  isDisterError,
-  LIMITS,
-  type LockView,
-  type LogId,
-  type Timer,
-  type WatchEvent,
-} from "@dister/types/internal";
+import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { conflict, type LockView, type WatchEvent } from "@dister/types/internal";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "../connection/lease.ts";

@@ -1,6 +1,6 @@
 // A function that requests the lock under which it runs would wait for itself forever. This file detects such a request.
 
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import type { EnclosingLock } from "../connection/platform.ts";
 

@@ -1,4 +1,5 @@
-import { isDisterError, type OperationReply } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
+import type { OperationReply } from "@dister/types/internal";
 import {
   type Caller,
   METADATA_OPTIONS,

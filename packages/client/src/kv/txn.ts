@@ -1,4 +1,5 @@
-import type { Comparison, LogId, OperationBody, OperationReply } from "@dister/types/internal";
+import type { LogId } from "@dister/types";
+import type { Comparison, OperationBody, OperationReply } from "@dister/types/internal";
 import type { Caller, WriteOptions } from "../connection/caller.ts";
 import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { decodeRecord, encodeValue, type KvRecord, type Value } from "../connection/values.ts";

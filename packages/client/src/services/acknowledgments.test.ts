@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import type { Caller } from "../connection/caller.ts";
 import { platform as nodePlatform } from "../connection/node-platform.ts";

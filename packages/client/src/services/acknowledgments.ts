@@ -1,4 +1,5 @@
-import { LIMITS, type LogId, sleep } from "@dister/types/internal";
+import { LIMITS, type LogId } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import type { Scope } from "../connection/tasks.ts";
 

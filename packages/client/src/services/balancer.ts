@@ -1,10 +1,9 @@
 import type { Selection } from "@dister/balance/internal";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";
 import { assertFunction, assertOptions, checkedName, invalid } from "../connection/settings.ts";
-import type { Instance } from "./instances.ts";
-import { BALANCE_POLICIES, type BalancePolicy } from "./instances.ts";
+import { BALANCE_POLICIES, type BalancePolicy, type Instance } from "./instances.ts";
 import type { ServiceTable, ServiceTables } from "./service-table.ts";
 
 /** Which instances of a service a caller uses. */

@@ -1,5 +1,6 @@
 import { type Selection, ServiceBalancer } from "@dister/balance/internal";
-import { DisterError, type InstanceChange } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import type { InstanceChange } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 

@@ -1,4 +1,4 @@
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import type { ListeningServer } from "./own-address.ts";
 

@@ -2,13 +2,8 @@
 
 import type { InstanceView, ServiceView } from "@dister/types/internal";
 
-export {
-  BALANCE_POLICIES,
-  type BalanceExplanation,
-  type BalancePolicy,
-  type InstanceChecks,
-  type ServiceChecks,
-} from "@dister/types/internal";
+export { BALANCE_POLICIES, type BalancePolicy } from "@dister/types";
+export type { BalanceExplanation, InstanceChecks, ServiceChecks } from "@dister/types/internal";
 
 /** An instance with its state, without secrets. */
 export interface Instance extends InstanceView {}

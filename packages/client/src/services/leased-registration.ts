@@ -1,14 +1,8 @@
-import { backoffMs } from "@dister/model";
-import {
-  DisterError,
-  isDisterError,
-  isOwnMachine,
-  LIMITS,
-  type LogId,
-  type Propagation,
-  sleep,
-  writtenAddress,
-} from "@dister/types/internal";
+import { backoffMs } from "@dister/model/scheduling";
+import { DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
+import type { Propagation } from "@dister/types/internal";
+import { isOwnMachine, writtenAddress } from "@dister/types/internal/addresses";
+import { sleep } from "@dister/types/internal/timers";
 import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";
 import { checkedTtl, type HeldLease } from "../connection/lease.ts";

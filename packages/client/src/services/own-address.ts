@@ -1,4 +1,5 @@
-import { DisterError, isOwnMachine } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedInteger, invalid } from "../connection/settings.ts";

@@ -1,5 +1,6 @@
 import type { RunInstance } from "@dister/model/deploys";
-import type { LogId, Propagation } from "@dister/types/internal";
+import type { LogId } from "@dister/types";
+import type { Propagation } from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";
 import { assertOptions, checkedInteger, checkedName, invalid } from "../connection/settings.ts";

@@ -1,6 +1,7 @@
 // The public types of `register`.
 
-import type { LogId, Propagation } from "@dister/types/internal";
+import type { LogId } from "@dister/types";
+import type { Propagation } from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
 

@@ -1,5 +1,5 @@
 import type { Selection } from "@dister/balance/internal";
-import { writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Core } from "../connection/core.ts";
 import { isUnconnected } from "../connection/http-transport.ts";
 import { assertOptions, invalid } from "../connection/settings.ts";

@@ -1,6 +1,8 @@
 import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
-import { isHealthy } from "@dister/model";
-import { DisterError, LIMITS, type LogId, sleep, type WatchEvent } from "@dister/types/internal";
+import { isHealthy } from "@dister/model/services";
+import { DisterError, LIMITS, type LogId } from "@dister/types";
+import type { WatchEvent } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import { checkedName, invalid } from "../connection/settings.ts";
 import { closedError, isRetryable, whenAborted } from "../connection/tasks.ts";

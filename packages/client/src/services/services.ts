@@ -1,6 +1,7 @@
-import { compareText } from "@dister/model";
+import { compareText } from "@dister/model/collections";
 import { grantedNames, grantedPrefixes } from "@dister/model/deploys";
-import { type InstanceMode, isDisterError, LIMITS, type OperationReply } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
+import type { InstanceMode, OperationReply } from "@dister/types/internal";
 import {
   type Caller,
   itemsOf,

@@ -1,5 +1,5 @@
+import { DisterError, type KvRecord as StoredRecord } from "@dister/types";
 import type * as api from "@dister/types/internal";
-import { DisterError } from "@dister/types/internal";
 import { type Decoded, decodeRecord, type KvRecord } from "../connection/values.ts";
 
 /** The things that can be watched within a namespace. */
@@ -63,7 +63,7 @@ export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEven
   }
 }
 
-function withPrevious<Event extends { readonly previous?: api.KvRecord | null }>(
+function withPrevious<Event extends { readonly previous?: StoredRecord | null }>(
   event: Event,
   namespace: string,
 ): WithPrevious<Event> {

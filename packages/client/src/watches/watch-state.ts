@@ -1,5 +1,6 @@
 // Turns the events of a watch into complete states, so that no consumer has to handle `compacted` or a half-received state.
 
+import type { LogId } from "@dister/types";
 import type * as api from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import { assertOptions } from "../connection/settings.ts";
@@ -20,7 +21,7 @@ export interface WatchedState<Event> {
    */
   readonly changes: readonly Event[] | undefined;
   /** The state includes all changes up to this log id. */
-  readonly logId: api.LogId;
+  readonly logId: LogId;
 }
 
 /**

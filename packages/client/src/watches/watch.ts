@@ -1,7 +1,6 @@
-import { follow, PROGRESS_MS, queueRoom, type Watches } from "@dister/model";
+import { follow, PROGRESS_MS, queueRoom, type Watches } from "@dister/model/watches";
+import { LIMITS, type LogId } from "@dister/types";
 import {
-  LIMITS,
-  type LogId,
   type WatchBatch,
   type WatchChanges,
   type WatchQuery,

@@ -1,4 +1,4 @@
-import { parseDuration } from "@dister/model";
+import { parseDuration } from "@dister/model/text";
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   ns: 1e-6,

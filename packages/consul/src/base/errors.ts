@@ -1,4 +1,5 @@
-import { type AdapterReply, DisterError, type ErrorCode, isDisterError } from "@dister/types/internal";
+import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
+import type { AdapterReply } from "@dister/types/internal";
 
 /** An error with the HTTP status and the text that Consul would return. Consul's clients depend on both. */
 export class ConsulError extends DisterError {

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { assertJsonShape } from "@dister/types/internal/schemas";
 import { durationMs, NS_PER_MS } from "./duration.ts";
 import { ConsulError } from "./errors.ts";

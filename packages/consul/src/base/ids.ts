@@ -1,4 +1,4 @@
-import { escapedId, nodeNameOf } from "@dister/model";
+import { escapedId, nodeNameOf } from "@dister/model/consul-catalog";
 import { type InstanceConfig, SERVICE_NAME } from "@dister/types/internal";
 import { ConsulError } from "./errors.ts";
 

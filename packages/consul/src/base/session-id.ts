@@ -1,4 +1,4 @@
-import type { LeaseId } from "@dister/types/internal";
+import type { LeaseId } from "@dister/types";
 
 const SESSION_ID = /^d157e400-0000-4000-(\d{4})-(\d{12})$/;
 

@@ -1,5 +1,6 @@
-import { WaitingWatches } from "@dister/model";
-import type { AdapterReply, AdapterRequest, Backend, BodyKey, Clock, Rng } from "@dister/types/internal";
+import { WaitingWatches } from "@dister/model/watches";
+import type { Clock, Rng } from "@dister/types";
+import type { AdapterReply, AdapterRequest, Backend, BodyKey } from "@dister/types/internal";
 import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
 import { foldedName, pathOf } from "../base/ids.ts";

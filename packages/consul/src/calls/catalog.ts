@@ -1,22 +1,14 @@
 import {
   type CatalogNode,
   CatalogNodes,
-  isAdvertised,
-  isLoopback,
   NODE_CHECKS_SERVICE,
   nodeNameOf,
   SERVERS_SERVICE,
-  ServiceIndex,
-} from "@dister/model";
-import {
-  type AdapterRequest,
-  type AgentNode,
-  type Backend,
-  type BackendCall,
-  DisterError,
-  type Service,
-  type ServiceInstance,
-} from "@dister/types/internal";
+} from "@dister/model/consul-catalog";
+import { isAdvertised, ServiceIndex } from "@dister/model/services";
+import { DisterError, type Service, type ServiceInstance } from "@dister/types";
+import type { AdapterRequest, AgentNode, Backend, BackendCall } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 import { ConsulError, nameTaken } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";

@@ -2,19 +2,13 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type CatalogNode,
   type CatalogNodes,
-  isReservedKey,
   NODE_CHECKS_SERVICE,
   nodeNameOf,
-  prefixIncludes,
   SERVERS_SERVICE,
-} from "@dister/model";
-import {
-  type BackendState,
-  type ChangeEvent,
-  logIdIndex,
-  type Service,
-  type ServiceChange,
-} from "@dister/types/internal";
+} from "@dister/model/consul-catalog";
+import { isReservedKey, prefixIncludes } from "@dister/model/keys";
+import { type ChangeEvent, logIdIndex, type Service } from "@dister/types";
+import type { BackendState, ServiceChange } from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
 import { checksOfEntry } from "../definitions/checks.ts";
 

@@ -1,4 +1,5 @@
-import type { CatalogNode, WaitTarget } from "@dister/model";
+import type { CatalogNode } from "@dister/model/consul-catalog";
+import type { WaitTarget } from "@dister/model/watches";
 import type { AdapterReply, Backend, BackendCall, BodyKey, Permission, Right } from "@dister/types/internal";
 import type { Fields } from "../base/fields.ts";
 import type { Catalog } from "./catalog.ts";

@@ -1,4 +1,5 @@
-import { compareText, prefixIncludes } from "@dister/model";
+import { compareText } from "@dister/model/collections";
+import { prefixIncludes } from "@dister/model/keys";
 import type { BackendCall, Right } from "@dister/types/internal";
 
 /** The names that a caller can see in a list. The rights are captured at construction, because the reply is generated later. */

@@ -1,5 +1,6 @@
-import { escapedId } from "@dister/model";
-import { type FixedCheck, LIMITS } from "@dister/types/internal";
+import { escapedId } from "@dister/model/consul-catalog";
+import { LIMITS } from "@dister/types";
+import type { FixedCheck } from "@dister/types/internal";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { defaultCheckId } from "../base/ids.ts";

@@ -1,5 +1,6 @@
-import { passesOwnChecks, reportedNote } from "@dister/model";
-import type { InstanceConfig, InstanceSpec, Service, ServiceInstance } from "@dister/types/internal";
+import { passesOwnChecks, reportedNote } from "@dister/model/services";
+import type { Service, ServiceInstance } from "@dister/types";
+import type { InstanceConfig, InstanceSpec } from "@dister/types/internal";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
 /** The statuses of a check, from best to worst. */

@@ -1,20 +1,7 @@
-import {
-  type CatalogNode,
-  definitionOf,
-  escapedId,
-  NODE_CHECKS_SERVICE,
-  nodeInstanceId,
-  redactInstance,
-} from "@dister/model";
-
-import {
-  type ConsulFields,
-  type FixedCheck,
-  LIMITS,
-  type MachineSetCommand,
-  type ServiceInstance,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import { type CatalogNode, escapedId, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
+import { definitionOf, redactInstance } from "@dister/model/services";
+import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
+import type { ConsulFields, FixedCheck, MachineSetCommand } from "@dister/types/internal";
 import { ConsulNodeSchema, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";

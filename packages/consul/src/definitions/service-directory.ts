@@ -1,5 +1,6 @@
-import { type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model";
-import { type DirectoryContent, DisterError, isDisterError, type ServiceSpec } from "@dister/types/internal";
+import { type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { DisterError, isDisterError, type ServiceSpec } from "@dister/types";
+import type { DirectoryContent } from "@dister/types/internal";
 import { InstancesSchema, parseServices } from "@dister/types/internal/schemas";
 import { Fields } from "../base/fields.ts";
 import { instanceIdOf } from "../base/ids.ts";

@@ -1,5 +1,5 @@
-import { isLoopback } from "@dister/model";
-import { DisterError, isDisterError, type ServiceSpec, writtenAddress } from "@dister/types/internal";
+import { DisterError, isDisterError, type ServiceSpec } from "@dister/types";
+import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
 import { ConsulError } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } from "./check-definition.ts";

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { Agent } from "../../test/agent.ts";
 import { Filter } from "./filter.ts";

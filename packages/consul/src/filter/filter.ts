@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { unsupported } from "../base/errors.ts";
 import { booleanOf, type ConsulCall } from "../calls/route.ts";
 import { type Comparison, type Expression, FilterParser, invalidFilter } from "./filter-parser.ts";

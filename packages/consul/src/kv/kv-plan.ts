@@ -1,6 +1,8 @@
 import { isUtf8 } from "node:buffer";
-import { compareText, prefixIncludes } from "@dister/model";
-import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { prefixIncludes } from "@dister/model/keys";
+import { type KvRecord, LIMITS } from "@dister/types";
+import type { BackendState, Comparison, TxnOperation } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
 

@@ -1,5 +1,6 @@
-import { afterFolder, folderOf, type KvPageQuery } from "@dister/model";
-import { type AdapterReply, type BackendState, DisterError, type KvRecord, LIMITS } from "@dister/types/internal";
+import { afterFolder, folderOf, type KvPageQuery } from "@dister/model/keys";
+import { DisterError, type KvRecord, LIMITS } from "@dister/types";
+import type { AdapterReply, BackendState } from "@dister/types/internal";
 import { FlagsSchema, isBase64Value, KeySchema, parseOrThrow } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields, parseJson } from "../base/fields.ts";

@@ -1,13 +1,5 @@
-import {
-  type Backend,
-  type BackendCall,
-  DisterError,
-  isDisterError,
-  type KvRecord,
-  leaseNeeds,
-  logIdIndex,
-  type Permission,
-} from "@dister/types/internal";
+import { DisterError, isDisterError, type KvRecord, logIdIndex } from "@dister/types";
+import { type Backend, type BackendCall, leaseNeeds, type Permission } from "@dister/types/internal";
 import { leaseIdOf } from "../base/session-id.ts";
 import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
 

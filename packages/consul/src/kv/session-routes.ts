@@ -1,14 +1,6 @@
-import { isAway } from "@dister/model";
-import {
-  isDisterError,
-  type Lease,
-  type LeaseDependency,
-  type LeaseOptions,
-  LIMITS,
-  leaseNeeds,
-  logIdIndex,
-  type Permission,
-} from "@dister/types/internal";
+import { isAway } from "@dister/model/services";
+import { isDisterError, type Lease, LIMITS, logIdIndex } from "@dister/types";
+import { type LeaseDependency, type LeaseOptions, leaseNeeds, type Permission } from "@dister/types/internal";
 import { NS_PER_MS } from "../base/duration.ts";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";

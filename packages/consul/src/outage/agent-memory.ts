@@ -1,14 +1,7 @@
 import { createHash } from "node:crypto";
-import { isExpired } from "@dister/model";
-import {
-  type AdapterReply,
-  ANONYMOUS,
-  assertNotNewer,
-  type Clock,
-  DisterError,
-  LIMITS,
-  type Logger,
-} from "@dister/types/internal";
+import { isExpired } from "@dister/model/access";
+import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
+import { type AdapterReply, ANONYMOUS, assertNotNewer } from "@dister/types/internal";
 import type { Inventory, ListedCheck, Rights } from "./briefing.ts";
 import { LocalCall, type LocalRequest } from "./local-call.ts";
 

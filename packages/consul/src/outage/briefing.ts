@@ -1,7 +1,7 @@
 // The briefing: the data that a client node fetches from a server in advance, so that it can answer requests under `/v1/agent`
 // while no server is reachable.
 
-import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
+import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types/internal";
 import { json, type RouteParts, type Routes } from "../calls/route.ts";
 import { checkIdsOf, type Entry, SERF_CHECK } from "../definitions/checks.ts";

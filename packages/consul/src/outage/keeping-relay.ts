@@ -1,11 +1,6 @@
-import {
-  type AdapterRelay,
-  type AdapterReply,
-  DisterError,
-  LIMITS,
-  type RelayedRequest,
-  sleep,
-} from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
+import type { AdapterRelay, AdapterReply, RelayedRequest } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
 import { linkedController } from "../base/linked-controller.ts";
 import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";

@@ -1,8 +1,9 @@
 // Answers a request under `/v1/agent` from an inventory, as `services/agent-routes.ts` does from the state of a server.
 // `test/outage.test.ts` compares the two.
 
-import type { CatalogNode } from "@dister/model";
-import { type AdapterReply, DisterError, type Right, registrationNeeds } from "@dister/types/internal";
+import type { CatalogNode } from "@dister/model/consul-catalog";
+import { DisterError } from "@dister/types";
+import { type AdapterReply, type Right, registrationNeeds } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { Fields, parseJson } from "../base/fields.ts";
 import { decodedPath, foldedName } from "../base/ids.ts";

@@ -1,4 +1,4 @@
-import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
+import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { type AdapterReply, checksOf } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";

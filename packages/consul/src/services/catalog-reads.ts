@@ -1,4 +1,4 @@
-import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
+import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { serviceNameOf } from "../base/ids.ts";
 import { entriesOf } from "../calls/catalog.ts";
 import {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type CatalogNode, NODES_SCOPE } from "@dister/model";
+import { type CatalogNode, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { type BackendCall, machineNeeds, type Permission } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";

@@ -1,8 +1,9 @@
 // `consul reload`, `consul leave`, and `consul force-leave`. For a client node, a server only checks the rights and changes the
 // catalog; `ConsulRelay` then acts on the daemon.
 
-import { isAway, isLoopback } from "@dister/model";
+import { isAway } from "@dister/model/services";
 import { type Backend, machineNeeds } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 import { ConsulError } from "../base/errors.ts";
 import { type ConsulCall, EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
 

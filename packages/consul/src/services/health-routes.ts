@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SCOPE } from "@dister/model";
+import { type CatalogNode, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { ConsulError } from "../base/errors.ts";
 import { entriesIn } from "../calls/catalog.ts";
 import { booleanOf, type ConsulCall, jsonJoined, type Query, type RouteParts, type Routes } from "../calls/route.ts";

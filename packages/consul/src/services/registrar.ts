@@ -1,19 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
-import { definitionOf, memberMachine, NODE_CHECKS_SERVICE, nodeNameOf, redactInstance } from "@dister/model";
+import { NODE_CHECKS_SERVICE, nodeNameOf } from "@dister/model/consul-catalog";
+import { definitionOf, memberMachine, redactInstance } from "@dister/model/services";
+import { DisterError, LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
 import {
   type BackendCall,
-  DisterError,
   type InstanceName,
-  LIMITS,
   type MachineSetCommand,
   machineNeeds,
   type Permission,
   registrationNeeds,
-  type ServiceInstance,
-  type ServiceSpec,
+  type ServiceReport,
   withoutLoopback,
 } from "@dister/types/internal";
-import type { ServiceReport } from "@dister/types/internal/schemas";
 import { serviceIdOf } from "../base/ids.ts";
 import type { Lookup } from "../calls/catalog.ts";
 import type { ConsulCall, RouteParts } from "../calls/route.ts";

@@ -1,4 +1,4 @@
-import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
+import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { foldedName } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import type { ConsulCall, Query, RouteParts } from "../calls/route.ts";

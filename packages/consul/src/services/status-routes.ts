@@ -1,5 +1,7 @@
-import { type CatalogNode, isAway, NODES_SCOPE } from "@dister/model";
-import { type Member, ROLE, writtenAddress } from "@dister/types/internal";
+import { type CatalogNode, NODES_SCOPE } from "@dister/model/consul-catalog";
+import { isAway } from "@dister/model/services";
+import { type Member, ROLE } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { NS_PER_MS } from "../base/duration.ts";
 import { json, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";

@@ -1,4 +1,5 @@
-import { type CatalogNode, isAway, NODE_CHECKS_SERVICE, weightsOf } from "@dister/model";
+import { type CatalogNode, NODE_CHECKS_SERVICE, weightsOf } from "@dister/model/consul-catalog";
+import { isAway } from "@dister/model/services";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import {

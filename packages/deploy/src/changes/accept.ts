@@ -1,6 +1,7 @@
 // Ends a bake early, or waits for its end.
 
-import { conflict, DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { conflict } from "@dister/types/internal";
 import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement, bakeProblems } from "../records/problems.ts";

@@ -1,6 +1,6 @@
-import { isSealed, publicKeyKey } from "@dister/model";
+import { isSealed, publicKeyKey } from "@dister/model/environment";
 import { createPrivateKey, publicKeyOf } from "@dister/secrets";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { describe, expect, test, vi } from "vitest";
 import { Site } from "../../test/site.ts";
 import {

@@ -1,9 +1,15 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
-import { commandLine, releasePart } from "@dister/model";
-import { DisterError, isDisterError } from "@dister/types/internal";
-import type { Application } from "../records/application.ts";
-import { checkApplication, type DeployClient, readApplication, releaseJobOf } from "../records/application.ts";
+import { releasePart } from "@dister/model/deploys";
+import { commandLine } from "@dister/model/text";
+import { DisterError, isDisterError } from "@dister/types";
+import {
+  type Application,
+  checkApplication,
+  type DeployClient,
+  readApplication,
+  releaseJobOf,
+} from "../records/application.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";

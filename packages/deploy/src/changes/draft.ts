@@ -1,7 +1,8 @@
 // Decides whether a change needs a new fetch, and whether it changes anything at all.
 
 import { isDeepStrictEqual } from "node:util";
-import { CURRENT_LINK, isSealed, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
+import { CURRENT_LINK, releaseProblem, SHARED_DIRECTORY } from "@dister/model/deploys";
+import { isSealed, type Variables } from "@dister/model/environment";
 import { usesCommit } from "@dister/supervisor/internal/reports";
 import { awaitsJob, hasCurrentFailed } from "../records/application.ts";
 import {

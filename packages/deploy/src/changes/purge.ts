@@ -1,6 +1,6 @@
 import type { Operation } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { DeployClient } from "../records/application.ts";
 import { listKey, readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";

@@ -1,7 +1,7 @@
 // Waits until an application can take a new change.
 
-import { commandLine, durationText } from "@dister/model";
-import { DisterError } from "@dister/types/internal";
+import { commandLine, durationText } from "@dister/model/text";
+import { DisterError } from "@dister/types";
 import type { RunningInstance } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { NO_VERSION } from "../records/version.ts";

@@ -1,9 +1,9 @@
 // Decides whether a change runs the release command, and tries the command of a first deploy again.
 
 import type { Operation } from "@dister/client";
-import { commandLine } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
-import { DisterError } from "@dister/types/internal";
+import { commandLine } from "@dister/model/text";
+import { DisterError } from "@dister/types";
 import {
   type Application,
   awaitsJob,

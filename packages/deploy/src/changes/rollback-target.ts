@@ -1,6 +1,6 @@
 // Decides which version a rollback restores, in the cluster and on one machine.
 
-import { commandLine } from "@dister/model";
+import { commandLine } from "@dister/model/text";
 import { wasRolledBack } from "../records/history.ts";
 import {
   type Head,

@@ -1,7 +1,7 @@
 // A rollback is a decision, and not a trial: it stores the earlier version first, and then only reports who has followed.
 
 import type { Operation } from "@dister/client";
-import { checkInteger } from "@dister/types/internal";
+import { checkInteger } from "@dister/types/internal/arguments";
 import { type DeployClient, hasCurrentFailed } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";

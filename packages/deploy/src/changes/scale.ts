@@ -1,5 +1,5 @@
 import { deployKeys } from "@dister/model/deploys";
-import { checkInteger } from "@dister/types/internal";
+import { checkInteger } from "@dister/types/internal/arguments";
 import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { type Counts, NO_VERSION } from "../records/version.ts";

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "@dister/client";
-import { isSealed, type Variables } from "@dister/model";
+import { isSealed, type Variables } from "@dister/model/environment";
 import { createPrivateKey, keyFileName, keyIdOf, openVariables, publicKeyOf } from "@dister/secrets";
 import { expect, onTestFinished, test } from "vitest";
 import { NO_VERSION } from "../records/version.ts";

@@ -1,14 +1,14 @@
 // Applies edits to the variables of a version, and seals the secret ones. That needs only the public key, so a pipeline can do it.
 
+import { COMMIT_VARIABLE } from "@dister/model/deploys";
 import {
-  COMMIT_VARIABLE,
   isSealed,
   publicKeyKey,
   RELEASE_VARIABLE,
   sortedVariables,
   type Variables,
   variableProblem,
-} from "@dister/model";
+} from "@dister/model/environment";
 import { keyIdOf, seal } from "@dister/secrets";
 import type { DeployClient } from "../records/application.ts";
 import type { Version } from "../records/version.ts";

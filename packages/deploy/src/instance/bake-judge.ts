@@ -1,9 +1,10 @@
 // The instance that holds a lock judges the version that is baking for all instances. See docs/internals/judging.md.
 
 import type { KvRecord, Operation } from "@dister/client";
-import { retry } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
-import { isDisterError, logIdIndex, sleep } from "@dister/types/internal";
+import { retry } from "@dister/model/scheduling";
+import { isDisterError, logIdIndex } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { DeployState } from "../records/application.ts";
 import { BAKE, type Bake, bakeTargetOf, type Verdict } from "../records/bake.ts";

@@ -1,6 +1,6 @@
 import type { Lock, ModeOptions } from "@dister/client";
-import { retry } from "@dister/model";
 import { deployKeys, serviceOfProcess } from "@dister/model/deploys";
+import { retry } from "@dister/model/scheduling";
 import type { ClusterParts } from "./reconciler.ts";
 
 export interface TurnOptions {

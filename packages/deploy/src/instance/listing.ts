@@ -1,5 +1,5 @@
 import type { Client, InstanceChecks } from "@dister/client";
-import { reportedNote, START_NOTES } from "@dister/model";
+import { reportedNote, START_NOTES } from "@dister/model/services";
 import { PROCESSES_CHECK } from "../records/report.ts";
 
 export interface ListingListener {

@@ -1,10 +1,11 @@
 // `dister rollback --local`: returns the instances of this machine to a saved version, without the cluster.
 
 import { randomUUID } from "node:crypto";
-import { durationText } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
-import { DisterError, sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { durationText } from "@dister/model/text";
+import { DisterError } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
 import { type Destination, furtherBack, restoredVersion } from "../changes/rollback-target.ts";
 import {

@@ -1,5 +1,5 @@
 import type { Launcher, ProcessSpec } from "@dister/supervisor";
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { versionText } from "../records/version.ts";
 import type { Notice } from "./bake-judge.ts";
 import type { ClusterParts } from "./reconciler.ts";

@@ -1,7 +1,7 @@
 // Turns a version into what a supervisor runs for one process type on one machine. All defaults of the settings are here.
 
-import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart } from "@dister/model";
-import { WEB } from "@dister/model/deploys";
+import { COMMIT_VARIABLE, releasePart, WEB } from "@dister/model/deploys";
+import { RELEASE_VARIABLE } from "@dister/model/environment";
 import type { ProcessCheck, ProcessSpec, Program, Timing } from "@dister/supervisor";
 import { shellCommand } from "@dister/supervisor/internal/processes";
 import { usesCommit } from "@dister/supervisor/internal/reports";

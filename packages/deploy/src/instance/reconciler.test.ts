@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { Feed, head, MemoryDisk, surroundings, version } from "../../test/rollout-samples.ts";
 import type { Trial, TrialPolicy } from "../records/rollout.ts";

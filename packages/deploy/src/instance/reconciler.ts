@@ -1,11 +1,11 @@
 // Decides what one `dister run` should run, from its local state, the cluster's head, and the orders of `dister rollback --local`.
 
 import type { Client, KvRecord } from "@dister/client";
-import { backoffMs } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
+import { backoffMs } from "@dister/model/scheduling";
 import type { DesiredState, Judging, ProcessSpec } from "@dister/supervisor";
-import type { Clock, Rng, Timer } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
+import type { Clock, Rng, Timer } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { NO_ANALYSIS } from "../judge/analysis.ts";
 import {
   type Application,

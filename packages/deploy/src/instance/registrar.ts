@@ -1,9 +1,10 @@
 // Keeps one `dister run` registered as an instance of its service, at the present address of its machine.
 
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { retry } from "@dister/model";
 import { serviceOfProcess } from "@dister/model/deploys";
-import { LIMITS, type LogId, sleep } from "@dister/types/internal";
+import { retry } from "@dister/model/scheduling";
+import { LIMITS, type LogId } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { PROCESSES_CHECK } from "../records/report.ts";
 import { watchListing } from "./listing.ts";
 import type { ClusterParts } from "./reconciler.ts";

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Condition, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
 import type { Launcher, ProcessSpec, RunningTask } from "@dister/supervisor";
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { DeployState } from "../records/application.ts";
 import { DEFAULT_RELEASE_TIMEOUT_MS, JOB_LINES_MAX, jobText, type ReleaseJob } from "../records/release-job.ts";
 import type { Version } from "../records/version.ts";

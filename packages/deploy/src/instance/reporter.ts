@@ -1,8 +1,9 @@
 // Sends the report and the health of one `dister run` to the cluster, whenever they change.
 
-import { backoffMs } from "@dister/model";
 import { instanceReportKey, serviceOfProcess } from "@dister/model/deploys";
-import { isDisterError, LIMITS, type LogId, sleep, type Timer } from "@dister/types/internal";
+import { backoffMs } from "@dister/model/scheduling";
+import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";
 import type { ClusterParts } from "./reconciler.ts";
 import type { Registrar, RegistrarOptions, RegistrarParts } from "./registrar.ts";

@@ -1,6 +1,6 @@
 // Turns the status of a supervisor into what the cluster stores about its instance.
 
-import { START_NOTES } from "@dister/model";
+import { START_NOTES } from "@dister/model/services";
 import type { SupervisorStatus } from "@dister/supervisor";
 import type { TrafficReport } from "@dister/supervisor/internal/reports";
 import { startingChecks } from "../records/activity.ts";

@@ -7,8 +7,9 @@ import { unescape as decodePercents } from "node:querystring";
 import { processOfService, serviceOfProcess } from "@dister/model/deploys";
 import { integer, object, orNothing, parse } from "@dister/model/shape";
 import { writeDurably } from "@dister/supervisor/internal";
-import { DisterError, isDisterError } from "@dister/types/internal";
-import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/internal/system";
+import { DisterError, isDisterError } from "@dister/types";
+import { assertPrivatePath, readPrivateFile } from "@dister/types/internal/files";
+import { systemClock } from "@dister/types/system";
 import { ORDER, type Order } from "./local-state.ts";
 import { FORMAT, fileText, parseRunState, type RunState, StateKeeper } from "./state-keeper.ts";
 

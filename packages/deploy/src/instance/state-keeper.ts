@@ -1,8 +1,8 @@
 import { integer, object, optional, orNothing, parse, text } from "@dister/model/shape";
 import type { SavedTable } from "@dister/supervisor";
 import { SAVED_TABLE } from "@dister/supervisor/internal";
-import type { Clock } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { isOtherGeneration, type Version } from "../records/version.ts";
 import { LOCAL_STATE, type LocalState, NO_LOCAL_STATE, type Order } from "./local-state.ts";
 

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { describe, expect, test, vi } from "vitest";
 import { ready, rig } from "../../test/instance-rig.ts";
 import { head, version } from "../../test/rollout-samples.ts";

@@ -1,8 +1,8 @@
 // What people are shown of the counts, and of the judge's findings.
 
-import { numberText } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
 import { integer, list, object, text } from "@dister/model/shape";
+import { numberText } from "@dister/model/text";
 import {
   ALL_ROUTES,
   ANOMALIES_MAX,

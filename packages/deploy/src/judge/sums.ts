@@ -1,6 +1,6 @@
 // Adds up what the proxies of several machines have counted.
 
-import { groupsOf } from "@dister/model";
+import { groupsOf } from "@dister/model/collections";
 import {
   addressOf,
   addTallies,

@@ -2,7 +2,8 @@
 
 import type { Client, Instance, KvRecord, ReadOptions, Service } from "@dister/client";
 import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model/deploys";
-import { DisterError, SERVICE_NAME } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { SERVICE_NAME } from "@dister/types/internal";
 import { type Bake, headAfterAutoRollback, parseBake, parseVerdict, type Verdict } from "./bake.ts";
 import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";

@@ -1,10 +1,17 @@
 // What an operator must know about an application, for `dister status`, `dister ps`, and the console.
 
-import { commandLine, countText, groupsOf, shellQuoted } from "@dister/model";
+import { groupsOf } from "@dister/model/collections";
 import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
-import { DisterError, type NodeProblem } from "@dister/types/internal";
-import type { Application, DeployState, RunningInstance } from "./application.ts";
-import { awaitsJob, hasCurrentFailed, releaseJobOf } from "./application.ts";
+import { commandLine, countText, shellQuoted } from "@dister/model/text";
+import { DisterError, type NodeProblem } from "@dister/types";
+import {
+  type Application,
+  awaitsJob,
+  type DeployState,
+  hasCurrentFailed,
+  type RunningInstance,
+  releaseJobOf,
+} from "./application.ts";
 import { jobText } from "./release-job.ts";
 import { scaledCount, versionText } from "./version.ts";
 

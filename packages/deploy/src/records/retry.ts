@@ -1,6 +1,6 @@
 // How a person can make a change again, after its visitors have spoken against it. The terminal and the console both say that.
 
-import { commandLine, shellQuoted } from "@dister/model";
+import { commandLine, shellQuoted } from "@dister/model/text";
 import { ROLLOUT_SETTINGS, readSetting } from "../settings/table.ts";
 import type { RolloutFailure } from "./rollout.ts";
 import type { Changes, Version } from "./version.ts";

@@ -14,7 +14,7 @@ import {
   when,
 } from "@dister/model/shape";
 import { ANOMALIES_MAX, OUTPUT, ROUTE, type TrialStep } from "@dister/supervisor/internal/reports";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
 import type { SettingChange } from "../settings/settings.ts";

@@ -1,12 +1,12 @@
 // A version of an application, and the head, which says which version is current. See docs/internals/rollouts.md.
 
+import { releaseProblem } from "@dister/model/deploys";
 import {
   type EnvironmentChanges,
   environmentChanges,
-  releaseProblem,
   type Variables,
   variableProblem,
-} from "@dister/model";
+} from "@dister/model/environment";
 import { integer, list, matching, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
 import {
   NO_SETTINGS,

@@ -1,7 +1,7 @@
 import type { Client } from "@dister/client";
 import { instanceReportKey } from "@dister/model/deploys";
 import type { ProcessReport } from "@dister/supervisor/internal/reports";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { head, instance, stored, surroundings } from "../../test/rollout-samples.ts";
 import type { RunningInstance } from "../records/application.ts";

@@ -1,6 +1,6 @@
 // Waits until the machines have followed something that is already decided, and names those that cannot.
 
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 import { type Activity, activityOf } from "../records/activity.ts";
 import { type Application, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { jobProblems } from "../records/problems.ts";

@@ -1,6 +1,7 @@
 import type { Operation, Transaction } from "@dister/client";
 import { parse } from "@dister/model/shape";
-import { DisterError, sleep } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { describe, expect, test, vi } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
 import { SETTINGS, Site } from "../../test/site.ts";

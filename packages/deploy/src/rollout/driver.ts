@@ -2,7 +2,8 @@
 
 import type { Condition, Lease, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
-import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
+import { DisterError, isDisterError, logIdIndex } from "@dister/types";
+import { HOST_NAME, writtenAddress } from "@dister/types/internal/addresses";
 import { anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
 import { hasCurrentFailed, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { listKey, makeRoom, nextNumber } from "../records/history.ts";

@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { surroundings } from "../../test/rollout-samples.ts";
 import { Context, isOutage, type OperationOptions } from "./operation.ts";

@@ -1,17 +1,11 @@
 // What all operations on an application share: their options, and calls that wait through an outage.
 
 import type { Condition, Operation } from "@dister/client";
-import { backoffMs, commandLine } from "@dister/model";
-import {
-  type Clock,
-  DisterError,
-  drawHexId,
-  type ErrorCode,
-  isDisterError,
-  LIMITS,
-  type Rng,
-  sleep,
-} from "@dister/types/internal";
+import { backoffMs } from "@dister/model/scheduling";
+import { commandLine } from "@dister/model/text";
+import { type Clock, DisterError, type ErrorCode, isDisterError, LIMITS, type Rng } from "@dister/types";
+import { drawHexId } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { DeployClient } from "../records/application.ts";
 
 /** The options of every operation that changes an application. */

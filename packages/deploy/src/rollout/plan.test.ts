@@ -1,4 +1,4 @@
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 import type { TrialStep } from "@dister/supervisor/internal/reports";
 import { describe, expect, test } from "vitest";
 import { instance, version } from "../../test/rollout-samples.ts";

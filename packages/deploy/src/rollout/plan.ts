@@ -1,6 +1,7 @@
 // Chooses the stages of a rollout, and the instances that take part in each.
 
-import { durationText, isSealed } from "@dister/model";
+import { isSealed } from "@dister/model/environment";
+import { durationText } from "@dister/model/text";
 import type { TrialStep } from "@dister/supervisor/internal/reports";
 import { INCONCLUSIVE_MS } from "../judge/judge.ts";
 import type { Names } from "../judge/summary.ts";

@@ -1,7 +1,7 @@
 // A rollout as a pure function: from its state and one look at the instances to its next state. See docs/internals/rollouts.md.
 
-import { countText, durationText } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
+import { countText, durationText } from "@dister/model/text";
 import { OUTPUT_LIMITS, type TrialStep } from "@dister/supervisor/internal/reports";
 import { type AnalysisState, NO_ANALYSIS } from "../judge/analysis.ts";
 import { INCONCLUSIVE_MS, judge } from "../judge/judge.ts";

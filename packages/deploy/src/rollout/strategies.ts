@@ -1,6 +1,6 @@
 // Which strategy each instance and each process type has in one rollout.
 
-import { releasePart } from "@dister/model";
+import { releasePart } from "@dister/model/deploys";
 import type { Strategy } from "@dister/supervisor/internal/reports";
 import type { Application, RunningInstance } from "../records/application.ts";
 import { beginsGeneration, isSameRelease, NO_VERSION, type Version } from "../records/version.ts";

@@ -1,6 +1,6 @@
 // The kinds of values that a setting can have. Each kind reads the text of an option or a file, and validates a stored value.
 
-import { formatDuration, parseDuration } from "@dister/model";
+import { formatDuration, parseDuration } from "@dister/model/text";
 import { isRoutePattern } from "@dister/supervisor/internal/reports";
 
 export interface Kind<Value> {

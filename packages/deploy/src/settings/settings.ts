@@ -1,6 +1,7 @@
 // The settings of a version: their types, their rules, and their differences.
 
-import { releasePart, shellQuoted } from "@dister/model";
+import { releasePart } from "@dister/model/deploys";
+import { shellQuoted } from "@dister/model/text";
 import type { Strategy } from "@dister/supervisor/internal/reports";
 import { text } from "./kinds.ts";
 import {

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { BlockList, isIP, type LookupFunction } from "node:net";
-import { isOwnMachine } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import { CannotRun } from "./cannot-run.ts";
 
 /** Decides whether a connection is allowed, by its resolved address and by the host in the definition of the check. */

@@ -1,7 +1,8 @@
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { type Clock, DisterError } from "@dister/types";
+import { parseCheckHeaders, parseExpectedStatus } from "@dister/types/internal";
+import { systemClock } from "@dister/types/system";
 import { allowAddress, guardedLookup } from "./address-guard.ts";
 import {
   type HttpRequest,

@@ -1,4 +1,5 @@
-import { isOwnMachine, isSafeMethod } from "@dister/types/internal";
+import { isSafeMethod } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { AllowAddress } from "./address-guard.ts";
 
 export type Header = readonly [name: string, value: string];

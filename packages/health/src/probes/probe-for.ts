@@ -1,4 +1,5 @@
-import { CHECK_TYPE_NAMES, type Check, type CheckType, DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { CHECK_TYPE_NAMES, type Check, type CheckType } from "@dister/types/internal";
 import { type CustomChecks, customProbe } from "./custom-probe.ts";
 import { grpcProbe } from "./grpc-probe.ts";
 import { httpProbe } from "./http-probe.ts";

@@ -1,6 +1,6 @@
 import type { SecureContext } from "node:tls";
-import { type Clock, DisterError, LIMITS } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { type Clock, DisterError, LIMITS } from "@dister/types";
+import { systemClock } from "@dister/types/system";
 import type { AllowAddress, NameLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
 

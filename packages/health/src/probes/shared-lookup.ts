@@ -1,5 +1,5 @@
-import type { Clock } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import type { Clock } from "@dister/types";
+import { systemClock } from "@dister/types/system";
 import { type NameLookup, systemLookup } from "./address-guard.ts";
 
 /** A lookup that takes longer than this to fail counts as timed out. A name that does not exist is reported faster. */

@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { NO_LOGGER, STATUS } from "@dister/types/internal";
+import { NO_LOGGER, STATUS } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { down, scenario, settled, targetOf, up } from "../../test/scheduler-scenario.ts";
 import { CheckScheduler } from "./check-scheduler.ts";

@@ -1,13 +1,4 @@
-import {
-  type Clock,
-  DisterError,
-  LIMITS,
-  type Logger,
-  type Rng,
-  STATUS,
-  type Status,
-  type Timer,
-} from "@dister/types/internal";
+import { type Clock, DisterError, LIMITS, type Logger, type Rng, STATUS, type Status, type Timer } from "@dister/types";
 import type { ProbeResult } from "../probes/probe.ts";
 import { CheckQueue, type QueuedCheck } from "./check-queue.ts";
 import {

@@ -1,4 +1,4 @@
-import { DisterError, LIMITS, type Status } from "@dister/types/internal";
+import { DisterError, LIMITS, type Status } from "@dister/types";
 
 /** A target of checks and its current status. */
 export interface CheckTarget {

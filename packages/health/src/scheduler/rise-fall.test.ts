@@ -1,4 +1,4 @@
-import { isDisterError, STATUS } from "@dister/types/internal";
+import { isDisterError, STATUS } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { RiseFall } from "./rise-fall.ts";

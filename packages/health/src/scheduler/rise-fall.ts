@@ -1,4 +1,4 @@
-import { DisterError, STATUS, type Status } from "@dister/types/internal";
+import { DisterError, STATUS, type Status } from "@dister/types";
 
 /** Number of consecutive results that change a status. */
 export interface RiseFallOptions {

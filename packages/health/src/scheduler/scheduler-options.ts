@@ -1,4 +1,4 @@
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
 
 /** Options of a check scheduler. */
 export interface CheckSchedulerOptions {

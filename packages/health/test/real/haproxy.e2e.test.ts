@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { until } from "@dister/testing/internal";
-import { type Check, NO_LOGGER, STATUS, type Status } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { NO_LOGGER, STATUS, type Status } from "@dister/types";
+import type { Check } from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type StatusDecision } from "../../src/index.ts";
 import { type ProbedType, probeFor } from "../../src/internal.ts";

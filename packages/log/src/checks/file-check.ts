@@ -1,4 +1,5 @@
-import { DisterError, HARD_STATE_START, type HardState } from "@dister/types/internal";
+import { DisterError, type HardState } from "@dister/types";
+import { HARD_STATE_START } from "@dister/types/internal";
 import { dataOffsetOf, decodeFileHeader, type FileHeader } from "../format/file-header.ts";
 import { decodeHardState } from "../format/hard-state.ts";
 import { ITEM_BYTES, type Item, packItem, unpackItem, viewOf } from "../format/item.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { DisterError, type FileHandle, invariant } from "@dister/types/internal";
+import { DisterError, type FileHandle } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import type { LogContext } from "../files/log-context.ts";
 import { baseIndexOf, type LogIdentity } from "../format/file-header.ts";
 import { RecordWindow } from "../format/record-window.ts";

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { ITEM_BYTES, type Item, unpackItem, viewOf } from "../format/item.ts";
 import { decodeHeader, RECORD_HEADER_BYTES, RECORD_MAGIC, type RecordHeader } from "../format/record.ts";
 import { isZero, nonZeroEnd, type RecordWindow } from "../format/record-window.ts";

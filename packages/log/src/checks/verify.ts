@@ -1,4 +1,4 @@
-import { type FileHandle, isDisterError } from "@dister/types/internal";
+import { type FileHandle, isDisterError } from "@dister/types";
 import type { LogFile } from "../files/log-file.ts";
 import { ITEM_BYTES, type Item, unpackItem, viewOf } from "../format/item.ts";
 import { isEntryKind, RECORD_HEADER_BYTES, type RecordHeader } from "../format/record.ts";

@@ -1,4 +1,4 @@
-import { type FileHandle, isDisterError } from "@dister/types/internal";
+import { type FileHandle, isDisterError } from "@dister/types";
 import { itemOnDisk, readBeginning } from "../checks/file-check.ts";
 import { headersBetween } from "../checks/tail.ts";
 import type { FileHeader } from "../format/file-header.ts";

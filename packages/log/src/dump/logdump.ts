@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
-import type { FileHandle } from "@dister/types/internal";
+import type { FileHandle } from "@dister/types";
 import { NodeFileSystem } from "../file-system/node-file-system.ts";
 import { baseIndexOf, STATE_NAME } from "../format/file-header.ts";
 import { type DumpedFile, type DumpedState, dumpFile, dumpState } from "./dump.ts";

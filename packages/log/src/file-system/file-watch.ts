@@ -1,5 +1,6 @@
 import { stat } from "node:fs/promises";
-import { type Clock, DisterError, type Timer, untilTick } from "@dister/types/internal";
+import { type Clock, DisterError, type Timer } from "@dister/types";
+import { untilTick } from "@dister/types/internal/timers";
 
 /** Interval between checks, in milliseconds. */
 const CHECK_MS = 1_000;

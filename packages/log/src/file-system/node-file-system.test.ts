@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { NodeFileSystem } from "./node-file-system.ts";
 

@@ -18,22 +18,17 @@ import {
   writeSync,
 } from "node:fs";
 import { promisify } from "node:util";
+import { type BackgroundFiles, DisterError, type FileHandle, type FilePart, type FileSystem } from "@dister/types";
 import {
-  type BackgroundFiles,
   checkArray,
   checkBytes,
   checkFunction,
   checkInteger,
   checkOneOf,
   checkString,
-  DisterError,
-  diskError,
-  type FileHandle,
-  type FilePart,
-  type FileSystem,
   invalidArgument,
-} from "@dister/types/internal";
-import { syncDirectory, syncDirectoryNow } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
+import { diskError, syncDirectory, syncDirectoryNow } from "@dister/types/internal/files";
 import { takeLock } from "./process-lock.ts";
 import { WriteThread } from "./write-thread.ts";
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasProc } from "@dister/testing/internal";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { takeLock } from "./process-lock.ts";
 

@@ -1,6 +1,6 @@
 import { linkSync, readFileSync, renameSync, unlinkSync, writeFileSync } from "node:fs";
-import { DisterError } from "@dister/types/internal";
-import { bootId } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import { bootId } from "@dister/types/internal/platform";
 
 const ATTEMPTS_MAX = 100;
 

@@ -1,6 +1,7 @@
 import { getSystemErrorName } from "node:util";
 import { Worker } from "node:worker_threads";
-import { type FilePart, invariant } from "@dister/types/internal";
+import type { FilePart } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { WRITE_LOOP } from "./scripts/index.ts";
 
 /**

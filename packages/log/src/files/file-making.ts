@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { HardState, LogPosition } from "@dister/types/internal";
+import type { HardState, LogPosition } from "@dister/types";
 import { dataOffsetOf, encodeFileHeader, type FileHeader, fileNameOf } from "../format/file-header.ts";
 import { encodeHardState, HARD_STATE_BYTES } from "../format/hard-state.ts";
 import { viewOf } from "../format/item.ts";

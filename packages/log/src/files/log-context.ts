@@ -1,4 +1,4 @@
-import type { FileSystem, Logger } from "@dister/types/internal";
+import type { FileSystem, Logger } from "@dister/types";
 import type { LogIdentity } from "../format/file-header.ts";
 import type { LogTuning } from "./options.ts";
 

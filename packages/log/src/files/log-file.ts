@@ -1,4 +1,5 @@
-import { type FileHandle, type FileSystem, invariant } from "@dister/types/internal";
+import type { FileHandle, FileSystem } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import type { FileHeader } from "../format/file-header.ts";
 import { ITEM_BYTES } from "../format/item.ts";
 import type { TermRuns } from "../format/term-runs.ts";

@@ -1,4 +1,4 @@
-import { checkInteger } from "@dister/types/internal";
+import { checkInteger } from "@dister/types/internal/arguments";
 import { dataOffsetOf } from "../format/file-header.ts";
 import { ITEM_LENGTH_MAX, ITEM_START_MAX } from "../format/item.ts";
 

@@ -3,7 +3,7 @@
 //
 // A seal is true only until the next write. Its name ends in `.dlog.new`, like that of every file that a start removes.
 import { join } from "node:path";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import type { LogContext } from "./log-context.ts";
 
 /** The end of a closed log. */

@@ -1,5 +1,5 @@
 import { MemoryFileSystem } from "@dister/testing";
-import { isDisterError, NO_LOGGER } from "@dister/types/internal";
+import { isDisterError, NO_LOGGER } from "@dister/types";
 import { beforeEach, describe, expect, test } from "vitest";
 import { plainValues, type StateValues } from "../format/state-slot.ts";
 import type { LogContext } from "./log-context.ts";

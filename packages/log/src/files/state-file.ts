@@ -1,12 +1,6 @@
 import { join } from "node:path";
-import {
-  DisterError,
-  type FileHandle,
-  type FilePart,
-  type FileSystem,
-  invariant,
-  type NodeId,
-} from "@dister/types/internal";
+import { DisterError, type FileHandle, type FilePart, type FileSystem, type NodeId } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { STATE_DRAFT_NAME, STATE_NAME } from "../format/file-header.ts";
 import {
   decodeStateSlot,

@@ -1,4 +1,4 @@
-import type { HardState, LogEntry, LogPosition, LogWrite } from "@dister/types/internal";
+import type { HardState, LogEntry, LogPosition, LogWrite } from "@dister/types";
 import { HARD_STATE_BYTES } from "../format/hard-state.ts";
 import { RECORD_HEADER_BYTES } from "../format/record.ts";
 import { planFile } from "./file-making.ts";

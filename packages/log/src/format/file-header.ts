@@ -1,4 +1,5 @@
-import { assertNotNewer, type ClusterId, invariant, type LogPosition, type NodeId } from "@dister/types/internal";
+import type { ClusterId, LogPosition, NodeId } from "@dister/types";
+import { assertNotNewer, invariant } from "@dister/types/internal";
 import { readHexId, writeHexId } from "./hard-state.ts";
 import { ITEM_BYTES, viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";

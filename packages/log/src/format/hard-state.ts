@@ -1,4 +1,5 @@
-import { checkHexId, checkInteger, checkObject, type HardState } from "@dister/types/internal";
+import type { HardState } from "@dister/types";
+import { checkHexId, checkInteger, checkObject } from "@dister/types/internal/arguments";
 import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 

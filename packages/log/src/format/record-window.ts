@@ -1,4 +1,4 @@
-import type { FileHandle } from "@dister/types/internal";
+import type { FileHandle } from "@dister/types";
 import { ITEM_LENGTH_MAX, viewOf } from "./item.ts";
 import { decodeHeader, payloadAgrees, RECORD_HEADER_BYTES, type RecordHeader } from "./record.ts";
 

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { ENTRY_KIND, type EntryKind, invariant } from "@dister/types/internal";
+import { ENTRY_KIND, type EntryKind } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 
 /*
  * Header of one record, 64 bytes, big-endian (docs/formats/log-file.md):

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { assertNotNewer, type HardState, LOG_START, type LogPosition, type NodeId } from "@dister/types/internal";
+import type { HardState, LogPosition, NodeId } from "@dister/types";
+import { assertNotNewer, LOG_START } from "@dister/types/internal";
 import { decodeHardState, encodeHardState, HARD_STATE_BYTES, readHexId, writeHexId } from "./hard-state.ts";
 import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";

@@ -1,4 +1,4 @@
-import type { FileHandle } from "@dister/types/internal";
+import type { FileHandle } from "@dister/types";
 import { corruptAt, type FileContents, readContents, readItems } from "../checks/file-check.ts";
 import { type FoundFile, type IntactFile, isIntact, withReader } from "../checks/found-files.ts";
 import { assertNoGap, type DamagedPlace } from "../checks/link-check.ts";

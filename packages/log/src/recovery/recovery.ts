@@ -1,12 +1,6 @@
 import { dirname, join } from "node:path";
-import {
-  type FileHandle,
-  HARD_STATE_START,
-  type HardState,
-  invariant,
-  LOG_START,
-  type LogRecovery,
-} from "@dister/types/internal";
+import type { FileHandle, HardState, LogRecovery } from "@dister/types";
+import { HARD_STATE_START, invariant, LOG_START } from "@dister/types/internal";
 import { corruptAt, type FileBeginning, type FileContents } from "../checks/file-check.ts";
 import type { Tail } from "../checks/tail.ts";
 import { createFile, planFile } from "../files/file-making.ts";

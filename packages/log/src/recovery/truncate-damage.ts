@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { FileHandle, FileSystem } from "@dister/types/internal";
+import type { FileHandle, FileSystem } from "@dister/types";
 import { corruptAt, readBeginning, readContents, readItems } from "../checks/file-check.ts";
 import { withReader } from "../checks/found-files.ts";
 import type { LogContext } from "../files/log-context.ts";

@@ -1,10 +1,6 @@
 import {
-  checkInteger,
-  checkNumber,
-  checkObject,
   DisterError,
   type HardState,
-  invalidArgument,
   isDisterError,
   type LogCheck,
   type LogEntry,
@@ -12,7 +8,8 @@ import {
   type LogRecovery,
   type LogStore,
   type LogWrite,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { checkInteger, checkNumber, checkObject, invalidArgument } from "@dister/types/internal/arguments";
 import { checkPiece } from "../checks/verify.ts";
 import { planFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
-import { checkFields, checkString, type ReplicaStorage } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import type { ReplicaStorage } from "@dister/types";
+import { checkFields, checkString } from "@dister/types/internal/arguments";
+import { systemClock } from "@dister/types/system";
 import { FileWatch } from "../file-system/file-watch.ts";
 import { NodeFileSystem } from "../file-system/node-file-system.ts";
 import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";

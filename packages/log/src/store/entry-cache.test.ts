@@ -1,4 +1,4 @@
-import { ENTRY_KIND, type LogEntry } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { EntryCache } from "./entry-cache.ts";
 

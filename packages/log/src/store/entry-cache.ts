@@ -1,4 +1,5 @@
-import { invariant, type LogEntry } from "@dister/types/internal";
+import type { LogEntry } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 
 /** Overhead of an entry: its objects, and the unused parts of the buffers that its payload retains. */
 const ENTRY_COST_BYTES = 1_024;

@@ -1,4 +1,4 @@
-import { type FileHandle, LIMITS, type LogEntry } from "@dister/types/internal";
+import { type FileHandle, LIMITS, type LogEntry } from "@dister/types";
 import { corruptAt, readBeginning, readContents } from "../checks/file-check.ts";
 import type { LogFile } from "../files/log-file.ts";
 import { ITEM_BYTES, type Item, unpackItem, viewOf } from "../format/item.ts";

@@ -1,15 +1,13 @@
 import {
-  checkObject,
-  completeEntries,
   DisterError,
   type GivenEntry,
   type HardState,
-  invalidArgument,
   LIMITS,
   type LogEntry,
   type LogStore,
   type LogWrite,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { checkObject, completeEntries, invalidArgument } from "@dister/types/internal/arguments";
 import { checkedHardState } from "../format/hard-state.ts";
 import { ITEM_R_MAX } from "../format/item.ts";
 

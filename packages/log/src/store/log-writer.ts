@@ -1,11 +1,5 @@
-import {
-  DisterError,
-  type DurableWriter,
-  type FilePart,
-  type HardState,
-  isDisterError,
-  LOG_START,
-} from "@dister/types/internal";
+import { DisterError, type DurableWriter, type FilePart, type HardState, isDisterError } from "@dister/types";
+import { LOG_START } from "@dister/types/internal";
 import { BATCH_BYTES_MAX } from "../checks/tail.ts";
 import { type Beginning, createFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";

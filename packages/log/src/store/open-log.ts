@@ -1,16 +1,14 @@
 import { join } from "node:path";
+import { type FileSystem, LIMITS, type Logger } from "@dister/types";
 import {
   checkFields,
   checkHexId,
   checkMethods,
   checkObject,
   checkString,
-  type FileSystem,
+  guardedLogger,
   invalidArgument,
-  LIMITS,
-  type Logger,
-} from "@dister/types/internal";
-import { guardedLogger } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
 import { NodeFileSystem } from "../file-system/node-file-system.ts";
 import type { LogContext } from "../files/log-context.ts";
 import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";

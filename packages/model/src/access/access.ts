@@ -9,11 +9,6 @@ export function nodeOfToken(token: Token | undefined): string | undefined {
   return token?.node?.joinedMs ? token.name.slice(nodeTokenName("").length) : undefined;
 }
 
-/** The token that a node got when it joined. */
-export function tokenOfNode(name: string, { tokens }: Access): Token | undefined {
-  return tokens.named(nodeTokenName(name.toLowerCase())).find((token) => nodeOfToken(token) !== undefined);
-}
-
 /** False for a token without rules and roles, such as an invitation. The deletion of such a token takes no rights away. */
 export function grantsRights({ rules, roles }: Pick<Token, "rules" | "roles">): boolean {
   return rules.length + roles.length > 0;

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { opaqueRequestId, parseRequestId, RequestNumbers } from "./request-id.ts";
 

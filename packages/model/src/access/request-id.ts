@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
 
 /** The parts of a request id. */
 export interface RequestIdParts {

@@ -3,7 +3,7 @@
 
 import type { ApplicationRight, Right, Rule } from "@dister/types/internal";
 import { argumentsOf, prefixesOf } from "../access/rules.ts";
-import { publicKeyKey } from "../keys/sealed-value.ts";
+import { publicKeyKey } from "../environment/sealed-value.ts";
 import { deployKeys } from "./deploy-keys.ts";
 
 /** Returns the applications that rules name with the right `run`, or with the right `deploy`. */

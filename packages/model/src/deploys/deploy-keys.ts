@@ -1,7 +1,7 @@
 // The keys in which `@dister/deploy` stores its records, and the little of their content that a server reads.
 // docs/internals/rollouts.md describes the records.
 
-import type { LeaseId } from "@dister/types/internal";
+import type { LeaseId } from "@dister/types";
 import { RESERVED_PREFIX } from "../keys/reserved-prefix.ts";
 
 /** The process type that registers under the name of its application. */

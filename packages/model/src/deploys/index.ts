@@ -10,4 +10,5 @@ export {
   serviceOfProcess,
   WEB,
 } from "./deploy-keys.ts";
+export { COMMIT_VARIABLE, CURRENT_LINK, releasePart, releaseProblem, SHARED_DIRECTORY } from "./release-names.ts";
 export { RUN_VARIABLE, type RunInstance } from "./run-instance.ts";

@@ -1,4 +1,4 @@
-import type { KvRecord } from "@dister/types/internal";
+import type { KvRecord } from "@dister/types";
 import { isReservedKey } from "./reserved-prefix.ts";
 
 /**

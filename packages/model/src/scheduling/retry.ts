@@ -1,7 +1,8 @@
 // Delays between the attempts of something that has failed. They grow, and are partly random, so that the many clients and agents
 // that lose a server together do not all come back at the same moment.
 
-import { type Clock, type Rng, sleep } from "@dister/types/internal";
+import type { Clock, Rng } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 
 /**
  * The bounds of a growing retry delay, in milliseconds. The delay is at most `firstMs` after the first failure, and never more

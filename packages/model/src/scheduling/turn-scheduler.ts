@@ -1,4 +1,4 @@
-import type { Clock, Scheduler } from "@dister/types/internal";
+import type { Clock, Scheduler } from "@dister/types";
 
 /**
  * Milliseconds for slices of long work in one turn of the event loop. Heartbeats and small requests may wait this long, plus the

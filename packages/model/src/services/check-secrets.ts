@@ -1,4 +1,4 @@
-import { type Check, type CheckConfig, type InstanceSpec, REDACTED } from "@dister/types/internal";
+import { type CheckConfig, type InstanceSpec, REDACTED } from "@dister/types/internal";
 
 /**
  * The fields of a check that may contain a secret. Replies, events, backups, and log lines never include these
@@ -21,20 +21,6 @@ export function splitSecret(field: string, value: unknown): { start: string; sec
 export function redactField<T>(field: string, value: T): T | string {
   const parts = splitSecret(field, value);
   return parts === undefined ? value : parts.start + REDACTED;
-}
-
-/** True if a field has stars in place of its secret. */
-export function isRedacted(field: string, value: unknown): boolean {
-  return splitSecret(field, value)?.secret === REDACTED;
-}
-
-/**
- * Identifies the target that receives the secrets of a check. A registration with `******` keeps the stored secret only if the
- * target is unchanged. A loopback address is a different target on each member and agent.
- */
-export function secretAudience(check: Check, { member, agent }: InstanceSpec): string {
-  const { type, host, port, url, user, script, tls = false, verify = true, method } = check;
-  return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, verify, method, member, agent]);
 }
 
 /** Copies the definition of an instance without its secrets. */

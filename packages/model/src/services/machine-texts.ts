@@ -1,7 +1,7 @@
 // What the command line and the console say about the services of a machine.
 
 import type { OperationReply } from "@dister/types/internal";
-import { NODE_CHECKS_SERVICE } from "./catalog.ts";
+import { NODE_CHECKS_SERVICE } from "./consul-catalog.ts";
 
 type MachineView = OperationReply<"machine.list">["items"][number];
 

@@ -1,4 +1,5 @@
-import { type AgentClaim, type Lease, nodeTokenName } from "@dister/types/internal";
+import type { Lease } from "@dister/types";
+import { type AgentClaim, nodeTokenName } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { checked, instance, machine } from "../../test/samples.ts";
 import {

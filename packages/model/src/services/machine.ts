@@ -1,14 +1,12 @@
 // The rules for machines: which instances are on a machine, and which agent may own it (docs/reference/agents.md).
 
+import type { Lease, Member, ServiceInstance } from "@dister/types";
 import {
   type AgentClaim,
   type InstanceSpec,
-  type Lease,
   type Machine,
-  type Member,
   nodeTokenName,
   type PublicMachine,
-  type ServiceInstance,
 } from "@dister/types/internal";
 import { AWAY_FORGET_MS, passesOwnChecks } from "./service.ts";
 

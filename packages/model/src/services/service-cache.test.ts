@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { expect, test, vi } from "vitest";
 import { instance, serviceChange, serviceRecord } from "../../test/samples.ts";
 import { ServiceCache } from "./service-cache.ts";

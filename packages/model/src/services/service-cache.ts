@@ -1,4 +1,5 @@
-import { type InstanceChange, LIMITS, type ServiceChange, type ServiceRecord } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { InstanceChange, ServiceChange, ServiceRecord } from "@dister/types/internal";
 import { valueBytes } from "../watches/change-queue.ts";
 import { PendingChanges } from "./pending-changes.ts";
 

@@ -1,4 +1,4 @@
-import type { ChangeEvent, Service } from "@dister/types/internal";
+import type { ChangeEvent, Service } from "@dister/types";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { ServiceIndex } from "./service-index.ts";

@@ -1,4 +1,5 @@
-import type { InstanceName, Service, ServiceInstance, StateReader } from "@dister/types/internal";
+import type { Service, ServiceInstance, StateReader } from "@dister/types";
+import type { InstanceName } from "@dister/types/internal";
 
 /** With more results, filtering the sorted list of all services is faster than sorting. */
 const SORTED_MAX = 1_000;

@@ -1,9 +1,7 @@
-import type { Finding, InstanceState, ServiceInstance } from "@dister/types/internal";
+import type { Finding, InstanceState } from "@dister/types/internal";
 import { commandLine } from "../text/command-line.ts";
 import { countText } from "../text/units.ts";
-import { NODE_CHECKS_SERVICE } from "./catalog.ts";
-import { isStartOutput } from "./reported-output.ts";
-import { isHealthy, isLastResort, ownStatus, stateOf } from "./service.ts";
+import { NODE_CHECKS_SERVICE } from "./consul-catalog.ts";
 
 /** What the problems of a service depend on, for each of its instances. */
 export interface InstanceHealth {
@@ -11,24 +9,6 @@ export interface InstanceHealth {
   /** Whether the instance gets requests, and not only as a last resort. */
   readonly isUsable: boolean;
   readonly lastResort?: boolean | undefined;
-}
-
-export function instanceHealthOf(instance: ServiceInstance): InstanceHealth {
-  return {
-    state: countedStateOf(instance),
-    isUsable: isHealthy(instance) && instance.weight > 0,
-    lastResort: isLastResort(instance),
-  };
-}
-
-/** Unlike in `stateOf`, a drain or maintenance also excuses an absent instance. */
-function countedStateOf(instance: ServiceInstance): InstanceHealth["state"] {
-  const { mode, away, machineChecks, checkStates } = instance;
-  const state = mode === "active" ? stateOf(instance) : mode;
-  if (state !== "critical" || away || machineChecks === "critical") return state;
-  // Only the checks of its machine lack a result.
-  if (ownStatus(instance) !== "critical") return "unknown";
-  return checkStates.some(({ output }) => isStartOutput(output)) ? "starting" : state;
 }
 
 export function hasFailed({ state }: Pick<InstanceHealth, "state">): boolean {

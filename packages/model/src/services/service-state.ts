@@ -1,4 +1,5 @@
-import type { Service, ServiceInstance, ServiceRecord } from "@dister/types/internal";
+import type { Service, ServiceInstance } from "@dister/types";
+import type { ServiceRecord } from "@dister/types/internal";
 import { compareText } from "../collections/compare-text.ts";
 import { joinBlocks, SortedList } from "../collections/sorted-list.ts";
 

@@ -1,24 +1,21 @@
+import type { Service, ServiceInstance } from "@dister/types";
 import {
   CHECK_STATUSES,
   type CheckConfig,
   type CheckStatus,
-  checksOf,
   hasSettings,
   INSTANCE_STATE_FIELDS,
   type InstanceConfig,
   type InstanceMode,
   type InstanceName,
-  type InstanceSpec,
   type InstanceState,
   type InstanceView,
   type LeaseDependency,
-  type Service,
-  type ServiceInstance,
   type ServiceRecord,
   type ServiceSettings,
   type ServiceView,
-  writtenAddress,
 } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { redactCheck, redactField } from "./check-secrets.ts";
 
 /** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */
@@ -263,19 +260,4 @@ export function viewSettings(record: ServiceRecord): ServiceSettings {
     ...config
   } = record;
   return config;
-}
-
-const TIMING_FIELDS: ReadonlySet<string> = new Set(["intervalMs", "timeoutMs", "rise", "fall", "jitter"]);
-
-/**
- * Returns a string that identifies what the checks of an instance test, ignoring timing and the order of fields. Check results
- * stay valid as long as it does not change.
- */
-export function checksIdentity(instance: InstanceSpec): string {
-  const targets = checksOf(instance).map((check) =>
-    Object.entries(check)
-      .filter(([field, value]) => !TIMING_FIELDS.has(field) && value !== undefined)
-      .sort(([a], [b]) => (a < b ? -1 : 1)),
-  );
-  return JSON.stringify([instance.host, instance.port, targets]);
 }

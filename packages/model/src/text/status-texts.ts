@@ -1,6 +1,7 @@
 // The texts that `dister status` and the console share.
 
-import type { NodeProblem, VoterCounts } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
+import type { VoterCounts } from "@dister/types/internal";
 import { countText } from "./units.ts";
 
 export const MEMBER_EVENT_TEXTS = Object.freeze({ down: "went down", up: "returned" });

@@ -1,4 +1,5 @@
-import type { ClusterId, KvRecord, LogId, WatchChanges, WatchEvent } from "@dister/types/internal";
+import type { ClusterId, KvRecord, LogId } from "@dister/types";
+import type { WatchChanges, WatchEvent } from "@dister/types/internal";
 
 /** Where a watch continues. */
 export interface Cursor {

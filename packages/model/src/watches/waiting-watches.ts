@@ -1,11 +1,5 @@
-import {
-  type ChangeEvent,
-  type Clock,
-  DisterError,
-  type LogId,
-  type Timer,
-  type WatchTarget,
-} from "@dister/types/internal";
+import { type ChangeEvent, type Clock, DisterError, type LogId, type Timer } from "@dister/types";
+import type { WatchTarget } from "@dister/types/internal";
 import { prefixIncludes } from "../keys/reserved-prefix.ts";
 
 /** What a watch or a blocking query waits for. */

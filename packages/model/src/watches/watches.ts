@@ -1,12 +1,5 @@
-import type {
-  LogId,
-  RecordEvent,
-  WatchBatch,
-  WatchChanges,
-  WatchEvent,
-  WatchQuery,
-  WatchState,
-} from "@dister/types/internal";
+import type { LogId } from "@dister/types";
+import type { RecordEvent, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types/internal";
 import { compareText } from "../collections/compare-text.ts";
 import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
 

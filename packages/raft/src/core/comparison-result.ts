@@ -1,4 +1,4 @@
-import type { LogPosition, NodeId } from "@dister/types/internal";
+import type { LogPosition, NodeId } from "@dister/types";
 
 /** The reply of one peer in a comparison round, in which a node polls the other voters to find the best candidate for leader. */
 export interface PeerScore {

@@ -1,4 +1,5 @@
-import { type CompareReply, LOG_START, type LogPosition, type NodeId } from "@dister/types/internal";
+import type { LogPosition, NodeId } from "@dister/types";
+import { type CompareReply, LOG_START } from "@dister/types/internal";
 import type { PeerScore } from "./comparison-result.ts";
 import { campaign } from "./election.ts";
 import { becomeFollower, canCampaign, isBackingOff, isLeaderAlive, resetElectionDeadline } from "./role.ts";

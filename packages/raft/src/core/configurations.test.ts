@@ -1,4 +1,5 @@
-import { LIMITS, type Member, type Membership, membershipOf } from "@dister/types/internal";
+import { LIMITS, type Member, type Membership } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "./configurations.ts";
 

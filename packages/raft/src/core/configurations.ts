@@ -1,4 +1,5 @@
-import { invariant, LIMITS, type Membership, type NodeId, stateVersionOf, voterIds } from "@dister/types/internal";
+import { LIMITS, type Membership, type NodeId } from "@dister/types";
+import { invariant, stateVersionOf, voterIds } from "@dister/types/internal";
 
 /**
  * The known memberships, oldest first. The newest takes effect when it is appended (dissertation §4.1). If its entry is

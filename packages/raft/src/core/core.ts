@@ -1,15 +1,5 @@
-import {
-  type HardState,
-  invariant,
-  LOG_START,
-  type LogPosition,
-  type Membership,
-  type NodeId,
-  type RaftMessage,
-  type Rng,
-  type SnapshotHeader,
-  type SnapshotReply,
-} from "@dister/types/internal";
+import type { HardState, LogPosition, Membership, NodeId, RaftMessage, Rng, SnapshotReply } from "@dister/types";
+import { invariant, LOG_START, type SnapshotHeader } from "@dister/types/internal";
 import { campaignOnSilence, endRound, measureScore, measureSoon, onCompare, onCompareReply } from "./comparison.ts";
 import { Configurations } from "./configurations.ts";
 import { becomeCandidate, campaign, isVoteIgnored, onVoteReply, onVoteRequest } from "./election.ts";

@@ -1,12 +1,5 @@
-import {
-  ENTRY_KIND,
-  encodeMembership,
-  invariant,
-  type NodeId,
-  stateVersionOf,
-  type VoteReply,
-  type VoteRequest,
-} from "@dister/types/internal";
+import { ENTRY_KIND, type NodeId } from "@dister/types";
+import { encodeMembership, invariant, stateVersionOf, type VoteReply, type VoteRequest } from "@dister/types/internal";
 import { sendHeartbeats } from "./heartbeat.ts";
 import { Progress } from "./progress.ts";
 import { voteResult } from "./quorum.ts";

@@ -2,12 +2,12 @@ import {
   DisterError,
   ENTRY_KIND,
   type EntryKind,
-  encodeMembership,
   LIMITS,
   type LogPosition,
   type Membership,
   type NodeId,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { encodeMembership } from "@dister/types/internal";
 import { membershipObjection } from "./configurations.ts";
 import { addProgress, campaign } from "./election.ts";
 import { sendHeartbeats } from "./heartbeat.ts";

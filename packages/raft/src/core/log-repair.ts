@@ -1,4 +1,5 @@
-import { type DamagedReply, LOG_START, type LogPosition, type NodeId } from "@dister/types/internal";
+import type { LogPosition, NodeId } from "@dister/types";
+import { type DamagedReply, LOG_START } from "@dister/types/internal";
 import type { CoreState } from "./state.ts";
 
 /*

@@ -1,4 +1,5 @@
-import { DisterError, decodeMembership, ENTRY_KIND, type EntryKind, type LogEntry } from "@dister/types/internal";
+import { DisterError, ENTRY_KIND, type EntryKind, type LogEntry } from "@dister/types";
+import { decodeMembership } from "@dister/types/internal";
 import type { CoreState } from "./state.ts";
 
 /*

@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { RAFT_DEFAULTS, raftOptions } from "./options.ts";
 

@@ -1,4 +1,5 @@
-import { checkFields, invalidArgument, LIMITS, withDefaults } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { checkFields, invalidArgument, withDefaults } from "@dister/types/internal/arguments";
 
 /** Tuning of a Raft node. Times are milliseconds, sizes bytes. Every member should run with the same times. */
 export interface RaftOptions {

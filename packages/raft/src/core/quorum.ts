@@ -1,4 +1,4 @@
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 
 /** Returns the majority of `voters` configured voters: floor(n/2)+1, whether they are reachable or not. */
 export function quorumSize(voters: number): number {

@@ -1,6 +1,6 @@
 import { MemoryLogStore } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
-import { ENTRY_KIND, type LogEntry } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RaftLog } from "./raft-log.ts";

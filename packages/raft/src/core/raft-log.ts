@@ -1,4 +1,5 @@
-import { invariant, LIMITS, type LogEntry, type LogPosition, type LogStore } from "@dister/types/internal";
+import { LIMITS, type LogEntry, type LogPosition, type LogStore } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 
 /** The part of the log store that the core reads. */
 export type LogReader = Pick<LogStore, "firstIndex" | "lastIndex" | "base" | "termAt" | "read">;

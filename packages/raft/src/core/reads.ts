@@ -1,4 +1,5 @@
-import type { NodeId, ReadIndexReply } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
+import type { ReadIndexReply } from "@dister/types/internal";
 import { sendHeartbeats } from "./heartbeat.ts";
 import { reachedByMajority } from "./quorum.ts";
 import type { CoreState } from "./state.ts";

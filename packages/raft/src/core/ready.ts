@@ -1,4 +1,5 @@
-import type { Envelope, HardState, LogEntry, NodeId, RaftMessage } from "@dister/types/internal";
+import type { HardState, LogEntry, NodeId, RaftMessage } from "@dister/types";
+import type { Envelope } from "@dister/types/internal";
 
 /** One write for the log store. */
 export interface Write {

@@ -1,15 +1,11 @@
+import { DisterError, ENTRY_KIND, LIMITS, type LogEntry, type NodeId } from "@dister/types";
 import {
   type AppendReply,
   type AppendRequest,
-  DisterError,
   decodeMembership,
-  ENTRY_KIND,
   type Heartbeat,
   type HeartbeatReply,
-  LIMITS,
   LOG_START,
-  type LogEntry,
-  type NodeId,
 } from "@dister/types/internal";
 import { comparedIndex, noteMatched, replyDamaged } from "./log-repair.ts";
 import { assertMemberships, assertMessage } from "./message-check.ts";

@@ -1,4 +1,4 @@
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import type { ChangeReason, CoreState } from "./state.ts";
 
 /** Sets a random election timeout, which makes simultaneous elections rare (Raft §5.2). */

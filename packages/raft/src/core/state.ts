@@ -1,13 +1,5 @@
-import {
-  type Envelope,
-  type HardState,
-  invariant,
-  LOG_ID_RANDOM_SIZE,
-  type LogEntry,
-  type NodeId,
-  type RaftMessage,
-  type Rng,
-} from "@dister/types/internal";
+import type { HardState, LogEntry, NodeId, RaftMessage, Rng } from "@dister/types";
+import { type Envelope, invariant, LOG_ID_RANDOM_SIZE } from "@dister/types/internal";
 import { ByteWindow } from "./byte-window.ts";
 import type { ComparisonResult } from "./comparison-result.ts";
 import type { Configurations } from "./configurations.ts";

@@ -1,4 +1,4 @@
-import { type Membership, type NodeId, RAFT_ROLE, type RaftRole } from "@dister/types/internal";
+import { type Membership, type NodeId, RAFT_ROLE, type RaftRole } from "@dister/types";
 import type { ComparisonResult } from "./comparison-result.ts";
 import type { Progress } from "./progress.ts";
 import type { ChangeReason, CoreRole, CoreState } from "./state.ts";

@@ -1,16 +1,17 @@
 // Checks the arguments of `IdentityFile`. Everything here throws `DISTER_ERR_INVALID`.
+
+import type { Membership } from "@dister/types";
+import { parseMembership } from "@dister/types/internal";
 import {
   accepts,
   CONTRACT_CHECKS,
   checkBoolean,
   checkHexId,
-  checkMembership,
   checkPort,
   checkString,
   invalidArgument,
-  type Membership,
-  parseMembership,
-} from "@dister/types/internal";
+} from "@dister/types/internal/arguments";
+import { checkMembership } from "./membership-check.ts";
 
 const { optional } = accepts;
 

@@ -1,13 +1,6 @@
 import { MemoryFileSystem, MemoryLogStore, SeededRng } from "@dister/testing";
-import {
-  DEFAULT_PORTS,
-  type FileSystem,
-  isDisterError,
-  isHexId,
-  membershipOf,
-  NO_MEMBERSHIP,
-  ROLE,
-} from "@dister/types/internal";
+import { type FileSystem, isDisterError, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, isHexId, membershipOf, NO_MEMBERSHIP } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { type BootstrapProposal, IdentityFile } from "./identity-file.ts";
 

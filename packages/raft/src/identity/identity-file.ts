@@ -1,25 +1,19 @@
 import { dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
 import {
-  assertFormat,
   type ClusterId,
-  CONTRACT_CHECKS,
-  checkFunction,
-  checkHexId,
-  checkString,
   DisterError,
-  drawHexId,
   type FileSystem,
   isDisterError,
-  isHexId,
   type LogPlace,
   type LogStore,
   type Membership,
-  NO_MEMBERSHIP,
   type NodeId,
   type Rng,
-} from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+} from "@dister/types";
+import { assertFormat, drawHexId, isHexId, NO_MEMBERSHIP } from "@dister/types/internal";
+import { CONTRACT_CHECKS, checkFunction, checkHexId, checkString } from "@dister/types/internal/arguments";
+import { systemRng } from "@dister/types/system";
 import { TaskQueue } from "../task-queue.ts";
 import { checkKnownCluster, checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 

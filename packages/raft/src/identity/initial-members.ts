@@ -1,6 +1,6 @@
 // When a proposed cluster exists. Each node accepts at most one proposal, and a proposal needs all its initial members, so a node is never
 // an initial member of two clusters.
-import type { ClusterId, NodeId } from "@dister/types/internal";
+import type { ClusterId, NodeId } from "@dister/types";
 import type { BootstrapProposal } from "./identity-file.ts";
 
 /** What an initial member has stored. */

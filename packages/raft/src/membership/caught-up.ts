@@ -1,4 +1,4 @@
-import type { Member } from "@dister/types/internal";
+import type { Member } from "@dister/types";
 import type { CoreStatus } from "../core/status.ts";
 import { ACTIVE_WITHIN_MS } from "./quorum.ts";
 

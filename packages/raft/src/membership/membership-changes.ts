@@ -1,14 +1,7 @@
 // The steps of which every membership change consists. Which step is due is the decision of the caller.
-import {
-  type Clock,
-  isDisterError,
-  type Member,
-  type Membership,
-  type NodeId,
-  sleep,
-  voterIds,
-  withMembers,
-} from "@dister/types/internal";
+import { type Clock, isDisterError, type Member, type Membership, type NodeId } from "@dister/types";
+import { voterIds, withMembers } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { RaftNode } from "../raft-node.ts";
 import { TaskQueue } from "../task-queue.ts";
 import { assertQuorum } from "./quorum.ts";

@@ -1,4 +1,4 @@
-import { DisterError, type NodeId } from "@dister/types/internal";
+import { DisterError, type NodeId } from "@dister/types";
 import type { CoreStatus } from "../core/status.ts";
 
 /**

@@ -2,15 +2,15 @@
 import { isIPv6 } from "node:net";
 import {
   DisterError,
-  invalidArgument,
   type Member,
   type NodeId,
   type NodeInfo,
   type PeerAddress,
   type PeerRpc,
   ROLE,
-  writtenAddress,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
+import { invalidArgument } from "@dister/types/internal/arguments";
 
 const PATTERN = /^(?:\[([\da-f:.]{2,45})\]|([\w.-]{1,253})):([1-9]\d{0,4})$/i;
 const WILDCARDS = ["0.0.0.0", "::"];

@@ -2,16 +2,13 @@ import { createHash } from "node:crypto";
 import {
   type ClusterId,
   DisterError,
-  encodeMembership,
-  hexIdOf,
   isDisterError,
   type Member,
-  membershipOf,
-  NO_MEMBERSHIP,
   type NodeId,
   type NodeInfo,
   type Timer,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { encodeMembership, hexIdOf, membershipOf, NO_MEMBERSHIP } from "@dister/types/internal";
 import type { BootstrapProposal } from "../identity/identity-file.ts";
 import { type Commitment, initialMembersLost, isBootstrapped } from "../identity/initial-members.ts";
 import { formatAddress, identify, memberAt, parseAddress } from "./address.ts";

@@ -1,5 +1,5 @@
 // The calls between replicas whose bodies are JSON. Peers are authenticated members of one application, and are trusted.
-import type { ClusterId, NodeId, PeerRpc } from "@dister/types/internal";
+import type { ClusterId, NodeId, PeerRpc } from "@dister/types";
 import type { Commitment } from "../identity/initial-members.ts";
 
 interface Calls {

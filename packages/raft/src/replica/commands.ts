@@ -11,8 +11,8 @@
  *
  * The call `propose` has the term, as a double of 8 bytes, before that. Numbers are big-endian.
  */
-import { DisterError, isDisterError, LIMITS, type LogEntry, type Rng } from "@dister/types/internal";
-import { asBuffer } from "@dister/types/internal/system";
+import { DisterError, isDisterError, LIMITS, type LogEntry, type Rng } from "@dister/types";
+import { asBuffer } from "@dister/types/internal/platform";
 import { bytesOf } from "../given-bytes.ts";
 import { TIMEOUTS_MS } from "./calls.ts";
 import type { FindLeader, ReplicaParts } from "./replica-parts.ts";

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { bytesOf } from "../given-bytes.ts";
 import { SkippedCall, type StateFunctions } from "../simple-state-machine.ts";
 import { HEADER_BYTES } from "./commands.ts";

@@ -1,4 +1,4 @@
-import { DisterError, type Member, type Membership, type NodeId } from "@dister/types/internal";
+import { DisterError, type Member, type Membership, type NodeId } from "@dister/types";
 import { learnersCaughtUp } from "../membership/caught-up.ts";
 import { MembershipChanges, withMember, withoutMember } from "../membership/membership-changes.ts";
 import { answering } from "../membership/quorum.ts";

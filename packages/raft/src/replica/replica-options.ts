@@ -1,17 +1,13 @@
+import { type Clock, LIMITS, type Logger, type ReplicaNetwork, type ReplicaStorage, type Rng } from "@dister/types";
 import {
   accepts,
-  type Clock,
   CONTRACT_CHECKS,
   checkFunction,
   checkString,
+  guardedLogger,
   invalidArgument,
-  LIMITS,
-  type Logger,
-  type ReplicaNetwork,
-  type ReplicaStorage,
-  type Rng,
-} from "@dister/types/internal";
-import { guardedLogger, systemClock, systemRng } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
+import { systemClock, systemRng } from "@dister/types/system";
 import type { CompactionOptions } from "../compactor.ts";
 import { RAFT_DEFAULTS } from "../core/options.ts";
 import { checkCompaction } from "../node-arguments.ts";

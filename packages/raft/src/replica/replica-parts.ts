@@ -1,4 +1,4 @@
-import type { Clock, Logger, NodeId, PeerRpc, Transport } from "@dister/types/internal";
+import type { Clock, Logger, NodeId, PeerRpc, Transport } from "@dister/types";
 import type { IdentityFile } from "../identity/identity-file.ts";
 import type { RaftNode } from "../raft-node.ts";
 

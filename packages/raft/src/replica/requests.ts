@@ -1,13 +1,8 @@
 // The time limit, the cancellation, and the retries that all calls of a replica share.
-import {
-  accepts,
-  type Clock,
-  DisterError,
-  invalidArgument,
-  isDisterError,
-  sleep,
-  TIMER_MS_MAX,
-} from "@dister/types/internal";
+
+import { type Clock, DisterError, isDisterError } from "@dister/types";
+import { accepts, invalidArgument, TIMER_MS_MAX } from "@dister/types/internal/arguments";
+import { sleep } from "@dister/types/internal/timers";
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 20;

@@ -6,7 +6,7 @@ import {
   type NodeInfo,
   type PeerAddress,
   type StateMachine,
-} from "@dister/types/internal";
+} from "@dister/types";
 import { RaftNode } from "../raft-node.ts";
 import { formatAddress } from "./address.ts";
 import { Bootstrap } from "./bootstrap.ts";

@@ -1,12 +1,6 @@
 import { join } from "node:path";
-import {
-  CONTRACT_CHECKS,
-  DisterError,
-  type LogStore,
-  type NodeId,
-  type NodeInfo,
-  type StateMachine,
-} from "@dister/types/internal";
+import { DisterError, type LogStore, type NodeId, type NodeInfo, type StateMachine } from "@dister/types";
+import { CONTRACT_CHECKS } from "@dister/types/internal/arguments";
 import { IdentityFile } from "../identity/identity-file.ts";
 import { openStateMachine } from "../simple-state-machine.ts";
 import { makeDurableDirectory } from "../snapshot-file.ts";

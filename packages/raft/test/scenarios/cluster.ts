@@ -1,11 +1,5 @@
-import {
-  type Envelope,
-  isDisterError,
-  type LogEntry,
-  type Membership,
-  NO_MEMBERSHIP,
-  type NodeId,
-} from "@dister/types/internal";
+import { isDisterError, type LogEntry, type Membership, type NodeId } from "@dister/types";
+import { type Envelope, NO_MEMBERSHIP } from "@dister/types/internal";
 import type { RaftOptions, Ready } from "../../src/internal.ts";
 import { Network } from "./network.ts";
 import { type Disk, ScenarioNode } from "./node.ts";

@@ -1,13 +1,5 @@
-import {
-  decodeMembership,
-  ENTRY_KIND,
-  type LogEntry,
-  type LogPosition,
-  type Membership,
-  type NodeId,
-  type Rng,
-  type SnapshotHeader,
-} from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry, type LogPosition, type Membership, type NodeId, type Rng } from "@dister/types";
+import { decodeMembership, type SnapshotHeader } from "@dister/types/internal";
 import type { RaftOptions, Ready } from "../../src/internal.ts";
 import { LoneCore } from "../lone-core.ts";
 import { at } from "../messages.ts";

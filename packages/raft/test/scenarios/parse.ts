@@ -1,12 +1,5 @@
-import {
-  type LogEntry,
-  type LogPosition,
-  type Membership,
-  membershipOf,
-  type NodeId,
-  type RaftMessage,
-  type SnapshotHeader,
-} from "@dister/types/internal";
+import type { LogEntry, LogPosition, Membership, NodeId, RaftMessage } from "@dister/types";
+import { membershipOf, type SnapshotHeader } from "@dister/types/internal";
 import { member, nodeId } from "../core-cluster.ts";
 import {
   accepted,

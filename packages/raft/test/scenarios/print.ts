@@ -1,5 +1,4 @@
 import {
-  decodeMembership,
   ENTRY_KIND,
   type HardState,
   type LogEntry,
@@ -7,11 +6,9 @@ import {
   type Membership,
   type NodeId,
   type RaftMessage,
-  type SnapshotHeader,
   type SnapshotReply,
-  type VoteReply,
-  type VoteRequest,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { decodeMembership, type SnapshotHeader, type VoteReply, type VoteRequest } from "@dister/types/internal";
 import type { Write } from "../../src/internal.ts";
 
 /*

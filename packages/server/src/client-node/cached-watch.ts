@@ -1,17 +1,8 @@
-import { follow, PROGRESS_MS, queueRoom, type Watches, withJitter } from "@dister/model";
-import {
-  type Clock,
-  DisterError,
-  isDisterError,
-  type LogId,
-  type NodeId,
-  type Rng,
-  sleep,
-  type WatchBatch,
-  type WatchEvent,
-  type WatchQuery,
-  watchParameters,
-} from "@dister/types/internal";
+import { withJitter } from "@dister/model/scheduling";
+import { follow, PROGRESS_MS, queueRoom, type Watches } from "@dister/model/watches";
+import { type Clock, DisterError, isDisterError, type LogId, type NodeId, type Rng } from "@dister/types";
+import { type WatchBatch, type WatchEvent, type WatchQuery, watchParameters } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { classifyError } from "../gateway/retry.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";

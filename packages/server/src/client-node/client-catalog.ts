@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Freshness, LIMITS, type Logger, type LogId, type Member, type NodeInfo } from "@dister/types/internal";
+import { LIMITS, type Logger, type LogId, type Member, type NodeInfo } from "@dister/types";
+import type { Freshness } from "@dister/types/internal";
 import type { CachedWatch } from "./cached-watch.ts";
 import { type ClientReads, NOT_CACHED } from "./client-reads.ts";
 import { ServicesCopy } from "./copies.ts";

@@ -1,4 +1,5 @@
-import type { ClientStatus, Finding, NodeProblem } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
+import type { ClientStatus, Finding } from "@dister/types/internal";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";

@@ -1,12 +1,5 @@
-import {
-  type Caller,
-  type Consistency,
-  DisterError,
-  type KvRecord,
-  LIMITS,
-  type LogId,
-  type Service,
-} from "@dister/types/internal";
+import { DisterError, type KvRecord, LIMITS, type LogId, type Service } from "@dister/types";
+import type { Caller, Consistency } from "@dister/types/internal";
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
 import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";

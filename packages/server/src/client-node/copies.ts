@@ -1,13 +1,8 @@
-import { compareText, ServiceState, valueBytes } from "@dister/model";
-import type {
-  KvRecord,
-  LogId,
-  PublicMachine,
-  RecordEvent,
-  Service,
-  ServiceChange,
-  WatchEvent,
-} from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { ServiceState } from "@dister/model/services";
+import { valueBytes } from "@dister/model/watches";
+import type { KvRecord, LogId, Service } from "@dister/types";
+import type { PublicMachine, RecordEvent, ServiceChange, WatchEvent } from "@dister/types/internal";
 import type { Copy } from "./cached-watch.ts";
 
 /** The cached copy of one key. */

@@ -1,5 +1,5 @@
 import type { IdentityFile } from "@dister/raft/internal/identity";
-import type { ClusterId, NodeInfo } from "@dister/types/internal";
+import type { ClusterId, NodeInfo } from "@dister/types";
 import { addressKey, helloAddressOf } from "../cluster/discovery/peer-address.ts";
 
 /** The number of addresses up to which those of former servers are kept. */

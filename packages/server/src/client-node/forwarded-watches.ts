@@ -1,12 +1,6 @@
-import { changesAfter, type Watches } from "@dister/model";
-import {
-  type Clock,
-  type LogId,
-  type WatchChanges,
-  type WatchQuery,
-  type WatchState,
-  watchParameters,
-} from "@dister/types/internal";
+import { changesAfter, type Watches } from "@dister/model/watches";
+import type { Clock, LogId } from "@dister/types";
+import { type WatchChanges, type WatchQuery, type WatchState, watchParameters } from "@dister/types/internal";
 import type { ClientReads } from "./client-reads.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import { SharedReads, SharedRequest } from "./shared-requests.ts";

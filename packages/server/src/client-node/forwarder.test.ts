@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError, type NodeId } from "@dister/types/internal";
+import { DisterError, type NodeId } from "@dister/types";
 import { expect, it } from "vitest";
 import { decodeForwarded, type Forwarded } from "../transport/forwarded.ts";
 import { Forwarder } from "./forwarder.ts";

@@ -1,11 +1,7 @@
-import { RequestNumbers } from "@dister/model";
+import { RequestNumbers } from "@dister/model/access";
+import { type Clock, DisterError, isDisterError, type LogId, type NodeId } from "@dister/types";
 import {
   type ApiError,
-  type Clock,
-  DisterError,
-  isDisterError,
-  type LogId,
-  type NodeId,
   type OperationName,
   type OperationQuery,
   type OperationReply,

@@ -1,10 +1,5 @@
-import {
-  type Consistency,
-  type NodeProblem,
-  type OperationInput,
-  type OperationName,
-  ROUTES,
-} from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
+import { type Consistency, type OperationInput, type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";

@@ -1,6 +1,7 @@
-import { withJitter } from "@dister/model";
-import type { Clock, Finding, Logger, LogId, NodeId, Rng, Timer } from "@dister/types/internal";
-import { LIMITS, sleep } from "@dister/types/internal";
+import { withJitter } from "@dister/model/scheduling";
+import { type Clock, LIMITS, type Logger, type LogId, type NodeId, type Rng, type Timer } from "@dister/types";
+import type { Finding } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Agent } from "../features/agents/agent.ts";
 import { boundedReport } from "../features/problems/problem-list.ts";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";

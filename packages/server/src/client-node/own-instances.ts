@@ -1,10 +1,6 @@
-import {
-  type InstanceConfig,
-  isDisterError,
-  isOwnMachine,
-  type OperationName,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import { isDisterError, type ServiceSpec } from "@dister/types";
+import type { InstanceConfig, OperationName } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import { operationNamed } from "@dister/types/internal/api";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { Self } from "../cluster/identity/self.ts";

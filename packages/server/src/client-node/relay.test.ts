@@ -1,6 +1,7 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { ManualClock } from "@dister/testing";
-import { DisterError, type HttpAdapter, type NodeInfo } from "@dister/types/internal";
+import { DisterError, type NodeInfo } from "@dister/types";
+import type { HttpAdapter } from "@dister/types/internal";
 import { expect, it, vi } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";

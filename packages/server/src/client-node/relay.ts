@@ -1,11 +1,6 @@
-import {
-  type AdapterReply,
-  type Clock,
-  DisterError,
-  type NodeId,
-  type RelayedRequest,
-  sleep,
-} from "@dister/types/internal";
+import { type Clock, DisterError, type NodeId } from "@dister/types";
+import type { AdapterReply, RelayedRequest } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { AgentLink } from "../features/agents/agent.ts";
 import { classifyError, RETRY_MS, unknownOutcome } from "../gateway/retry.ts";
 import type { AgentCredentials } from "../peers/agent-messages.ts";

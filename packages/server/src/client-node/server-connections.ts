@@ -1,4 +1,4 @@
-import type { Clock, NodeId, PeerAddress, Transport } from "@dister/types/internal";
+import type { Clock, NodeId, PeerAddress, Transport } from "@dister/types";
 import type { Heartbeat } from "./heartbeat.ts";
 
 /** The time in which a new connection must lead to an answered heartbeat, in milliseconds. After it, the other servers are dialed. */

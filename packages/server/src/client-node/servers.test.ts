@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { NO_LOGGER, RAFT_ROLE } from "@dister/types/internal";
+import { NO_LOGGER, RAFT_ROLE } from "@dister/types";
 import { expect, it } from "vitest";
 import { nodeInfo } from "../../test/node-info.ts";
 import { peersOver } from "../../test/peers-over.ts";

@@ -9,7 +9,7 @@ import {
   type NodeInfo,
   RAFT_ROLE,
   ROLE,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { isSameLineage } from "../cluster/identity/lineage.ts";

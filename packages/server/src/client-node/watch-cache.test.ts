@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { Bench, callOf } from "../../test/cache-bench.ts";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";

@@ -1,4 +1,5 @@
-import { LIMITS, type ServiceChange, type Timer, type WatchTarget } from "@dister/types/internal";
+import { LIMITS, type Timer } from "@dister/types";
+import type { ServiceChange, WatchTarget } from "@dister/types/internal";
 import type { ServiceListener } from "../features/services/service-reads.ts";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import { CachedWatch, type CachedWatchParts, type Copy } from "./cached-watch.ts";

@@ -1,5 +1,6 @@
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
-import { type CommandOutcome, DisterError, type Freshness, type NodeId, REMOVED_REASON } from "@dister/types/internal";
+import { type CommandOutcome, DisterError, type NodeId } from "@dister/types";
+import { type Freshness, REMOVED_REASON } from "@dister/types/internal";
 import type { MembershipManager } from "./membership/membership-manager.ts";
 
 /** The components that a member has once it belongs to a cluster. */

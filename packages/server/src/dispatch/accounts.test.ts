@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { type AccountKey, Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";

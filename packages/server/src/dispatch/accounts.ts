@@ -1,5 +1,6 @@
 import { getHeapStatistics } from "node:v8";
-import { type AccountUse, type Clock, DisterError, LIMITS, type NodeResource } from "@dister/types/internal";
+import { type Clock, DisterError, LIMITS } from "@dister/types";
+import type { AccountUse, NodeResource } from "@dister/types/internal";
 
 /** The limits of the process from which a node derives the total of each resource. */
 export interface Capacity {

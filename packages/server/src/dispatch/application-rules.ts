@@ -1,6 +1,7 @@
 // A rule such as `run shop` names an application. A node stores such rules, but the program that starts the node defines them.
 
-import type { Command, Permission, Right, Rule, StateReader } from "@dister/types/internal";
+import type { Command, StateReader } from "@dister/types";
+import type { Permission, Right, Rule } from "@dister/types/internal";
 
 /** What the rules that name an application allow. Without this part, they allow nothing. All members must have the same one. */
 export interface ApplicationRules {

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { encodeCommand, openStore } from "@dister/store";
-import { type Command, ENTRY_KIND, NO_LOGGER, ROLE, type Token } from "@dister/types/internal";
+import { type Command, ENTRY_KIND, NO_LOGGER, ROLE } from "@dister/types";
+import type { Token } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { MemberAuthorizer } from "./authorizer.ts";
 import { newToken, ROOT_TOKEN } from "./token-secret.ts";

@@ -1,14 +1,12 @@
-import { grantsRights, isExpired } from "@dister/model";
+import { grantsRights, isExpired } from "@dister/model/access";
+import { type Clock, DisterError, type StateReader } from "@dister/types";
 import {
   type Access,
   type AccountName,
   ANONYMOUS,
-  type Clock,
-  DisterError,
   NO_ACCESS_CONTROL,
   type Permission,
   PREFIX_RIGHTS,
-  type StateReader,
   tokenIdOf,
 } from "@dister/types/internal";
 import type { ApplicationRules } from "./application-rules.ts";

@@ -1,4 +1,4 @@
-import type { QueueRoom } from "@dister/model";
+import type { QueueRoom } from "@dister/model/watches";
 import type { AccountName, Effect } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";

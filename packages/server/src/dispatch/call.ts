@@ -1,15 +1,11 @@
+import { type Command, type CommandOutcome, DisterError, type LogId, type Scheduler } from "@dister/types";
 import {
   type BodyKey,
-  type Command,
-  type CommandOutcome,
-  DisterError,
   invariant,
-  type LogId,
   type OperationInput,
   type OperationName,
   type OperationReply,
   type ReplyMetadata,
-  type Scheduler,
 } from "@dister/types/internal";
 import type { Answer } from "../gateway/reads.ts";
 import type { Lazy } from "./json-chunks.ts";

@@ -1,19 +1,11 @@
-import {
-  type AccountName,
-  type Caller,
-  type Clock,
-  type ClusterId,
-  DisterError,
-  isDisterError,
-  type Logger,
-  ROUTES,
-  type Scheduler,
-} from "@dister/types/internal";
-import { type BodyLimits, compiled, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
+import { type Clock, type ClusterId, DisterError, isDisterError, type Logger, type Scheduler } from "@dister/types";
+import { type AccountName, type Caller, ROUTES } from "@dister/types/internal";
+import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
+import { compiled } from "./compiled.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { Gathering } from "./gathering.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";

@@ -1,5 +1,5 @@
-import type { Clock } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 
 /**
  * A throttle that releases its waiting callers together, at most once per interval. A caller after a quiet interval does not

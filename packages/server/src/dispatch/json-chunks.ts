@@ -1,4 +1,4 @@
-import { DisterError, LIMITS, type Scheduler } from "@dister/types/internal";
+import { DisterError, LIMITS, type Scheduler } from "@dister/types";
 import type { CallAccount } from "./call-account.ts";
 import { type Chunk, Shared } from "./shared.ts";
 

@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { BodyLimits } from "@dister/types/internal/api";
+import { asBuffer } from "@dister/types/internal/platform";
 import { assertJsonShape, jsonShapeOf } from "@dister/types/internal/schemas";
-import { asBuffer } from "@dister/types/internal/system";
 
 /** In a JSON text up to this length, the values are not counted, because the text is too short to matter. */
 const UNCOUNTED_CHARS_MAX = 1024;

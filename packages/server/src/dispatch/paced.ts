@@ -1,4 +1,5 @@
-import { type Clock, sleep } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 
 /** The pause after a run, as a multiple of its duration. Short runs then take at most a tenth of the time. */
 const PAUSE_FACTOR = 9;

@@ -1,5 +1,7 @@
-import { compareText } from "@dister/model";
-import { invalidArgument, LIMITS, type PageQuery } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { LIMITS } from "@dister/types";
+import type { PageQuery } from "@dister/types/internal";
+import { invalidArgument } from "@dister/types/internal/arguments";
 
 export interface Page<Item> {
   readonly items: readonly Item[];

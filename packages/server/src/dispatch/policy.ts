@@ -1,16 +1,15 @@
-import { isOfAgent, nodeOfToken, prefixesOf, rulesOf } from "@dister/model";
+import { nodeOfToken, prefixesOf, rulesOf } from "@dister/model/access";
+import { isOfAgent } from "@dister/model/services";
+import { type LeaseId, logIdIndex, type StateReader } from "@dister/types";
 import {
   type Access,
   ANONYMOUS,
   APPLICATION_RIGHTS,
   type Authorization,
-  type LeaseId,
-  logIdIndex,
   type Permission,
   RIGHTS,
   type Right,
   type Rule,
-  type StateReader,
   type Token,
 } from "@dister/types/internal";
 import type { ApplicationRules, ConfinedRights } from "./application-rules.ts";

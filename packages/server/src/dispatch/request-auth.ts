@@ -1,16 +1,5 @@
-import {
-  type AccountName,
-  type Caller,
-  type Clock,
-  DisterError,
-  type ErrorCode,
-  type Grants,
-  invariant,
-  isDisterError,
-  type LogId,
-  type Permission,
-  tokenIdOf,
-} from "@dister/types/internal";
+import { type Clock, DisterError, type ErrorCode, type Grants, isDisterError, type LogId } from "@dister/types";
+import { type AccountName, type Caller, invariant, type Permission, tokenIdOf } from "@dister/types/internal";
 import type { Authorizer } from "./authorizer.ts";
 import type { Policy } from "./policy.ts";
 

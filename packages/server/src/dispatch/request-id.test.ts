@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { withCallersId } from "./request-id.ts";
 

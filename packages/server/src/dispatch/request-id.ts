@@ -1,9 +1,11 @@
 // Converts between the id that a caller has sent with a write, and the request id under which the cluster stores the outcome.
 
-import { opaqueRequestId } from "@dister/model";
-import { DisterError, NUMBERED_ID_HEADER } from "@dister/types/internal";
-import { compiled, RequestIdSchema } from "@dister/types/internal/api";
+import { opaqueRequestId } from "@dister/model/access";
+import { DisterError } from "@dister/types";
+import { NUMBERED_ID_HEADER } from "@dister/types/internal";
+import { RequestIdSchema } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
+import { compiled } from "./compiled.ts";
 import type { ApiRequest } from "./request.ts";
 
 type Ids = Partial<Pick<ApiRequest, "requestId" | "numberedId" | "attemptId">>;

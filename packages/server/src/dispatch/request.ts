@@ -1,14 +1,5 @@
-import {
-  type ApiError,
-  type ApiReply,
-  type BodyKey,
-  type Caller,
-  type ClusterId,
-  DisterError,
-  type LogId,
-  type OperationName,
-  type Route,
-} from "@dister/types/internal";
+import { type ClusterId, DisterError, type LogId } from "@dister/types";
+import type { ApiError, ApiReply, BodyKey, Caller, OperationName, Route } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
 import type { CallAccount } from "./call-account.ts";
 

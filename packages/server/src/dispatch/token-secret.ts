@@ -1,5 +1,6 @@
 import { hash, timingSafeEqual } from "node:crypto";
-import { type Access, newTokenSecret, RIGHTS, type Rng, type Token, tokenIdOf } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
+import { type Access, newTokenSecret, RIGHTS, type Token, tokenIdOf } from "@dister/types/internal";
 
 type TokenSettings = Omit<Token, "id" | "hash">;
 /** The settings of a token with all rights. */

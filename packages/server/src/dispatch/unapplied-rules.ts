@@ -1,6 +1,7 @@
 import { decodeCommand } from "@dister/store";
 import { changesAccess } from "@dister/store/internal";
-import { ENTRY_KIND, LIMITS, LOG_START, type LogStore, type StateMachine } from "@dister/types/internal";
+import { ENTRY_KIND, LIMITS, type LogStore, type StateMachine } from "@dister/types";
+import { LOG_START } from "@dister/types/internal";
 
 interface UnappliedRulesParts {
   readonly log: Pick<LogStore, "lastIndex" | "termAt" | "read">;

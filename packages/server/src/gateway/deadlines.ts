@@ -1,4 +1,4 @@
-import { type Clock, DisterError, type Timer } from "@dister/types/internal";
+import { type Clock, DisterError, type Timer } from "@dister/types";
 
 interface Open {
   readonly deadlineMs: number;

@@ -1,4 +1,4 @@
-import { DisterError, type ErrorCode, type ErrorDetails } from "@dister/types/internal";
+import { DisterError, type ErrorCode, type ErrorDetails } from "@dister/types";
 
 /** Log index of a forwarded command, or the error of the leader. */
 type Result = number | { readonly code: ErrorCode; readonly message: string; readonly details: ErrorDetails };

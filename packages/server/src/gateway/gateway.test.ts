@@ -1,5 +1,7 @@
 import { encodeCommand } from "@dister/store";
-import { type Command, DisterError, type ErrorCode, membershipOf, sleep } from "@dister/types/internal";
+import { type Command, DisterError, type ErrorCode } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { describe, expect, it } from "vitest";
 import { type Answer, Bench, COMMAND, HOLD_MS, LOG_TIME_MS, OTHER, SELF } from "../../test/gateway-bench.ts";
 import { encodeBatch } from "./forwarded-writes.ts";

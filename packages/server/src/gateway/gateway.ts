@@ -1,9 +1,8 @@
-import { type OpenRequest, RequestNumbers, storedRequestId } from "@dister/model";
+import { type OpenRequest, RequestNumbers, storedRequestId } from "@dister/model/access";
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
 import { decodeCommand, encodeCommand } from "@dister/store";
 import { commandGrowth, commandStateVersion, restampCommand } from "@dister/store/internal";
 import {
-  type Authorization,
   type Clock,
   type Command,
   type CommandOutcome,
@@ -16,9 +15,9 @@ import {
   type NodeId,
   type StampedCommand,
   type StateReader,
-  sleep,
-  stateVersionOf,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { type Authorization, stateVersionOf } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Peers } from "../peers/peers.ts";
 import { Deadlines } from "./deadlines.ts";
 import { decodeBatch, decodeResults, encodeBatch, encodeResults } from "./forwarded-writes.ts";

@@ -2,7 +2,9 @@
 // last renewal, so it gives each timer its full TTL, and writes that deadline to the log. Later leaders keep the deadline, until
 // a renewal removes it from the state again.
 
-import { type Clock, type Command, DisterError, sleep, type TimersStartCommand } from "@dister/types/internal";
+import { type Clock, type Command, DisterError } from "@dister/types";
+import type { TimersStartCommand } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Gateway } from "./gateway.ts";
 import type { LogClock } from "./log-clock.ts";
 import { RETRY_MS } from "./retry.ts";

@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import type { Clock, NodeId, StateReader } from "@dister/types/internal";
+import type { Clock, NodeId, StateReader } from "@dister/types";
 
 /** Bounds for how long the leader waits after the last command before it writes the time to the log again, in milliseconds. */
 const LOG_AFTER_MS_MIN = 250;

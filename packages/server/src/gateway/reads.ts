@@ -1,11 +1,5 @@
-import {
-  type Consistency,
-  DisterError,
-  type Freshness,
-  type LogId,
-  type ReplyMetadata,
-  type StateReader,
-} from "@dister/types/internal";
+import { DisterError, type LogId, type StateReader } from "@dister/types";
+import type { Consistency, Freshness, ReplyMetadata } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Gateway } from "./gateway.ts";
 

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { expect, it } from "vitest";
 import { assertRetry } from "./retry.ts";
 

@@ -1,4 +1,5 @@
-import { type Clock, DisterError, ERRORS, isDisterError, sleep } from "@dister/types/internal";
+import { type Clock, DisterError, ERRORS, isDisterError } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { type LeaderCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
 

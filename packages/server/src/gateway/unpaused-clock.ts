@@ -1,4 +1,5 @@
-import { type Clock, type Timer, untilTick } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
+import { untilTick } from "@dister/types/internal/timers";
 
 const TICK_MS = 250;
 /** A gap of this length between two readings of the clock is a pause. */

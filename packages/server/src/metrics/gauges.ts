@@ -1,11 +1,6 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
-import {
-  type AccountUse,
-  type NodeProblem,
-  type OwnerUsage,
-  RESOURCE_NAMES,
-  type VoterCounts,
-} from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
+import { type AccountUse, type OwnerUsage, RESOURCE_NAMES, type VoterCounts } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 

@@ -1,6 +1,6 @@
 import { ManualClock, MemoryLogStore } from "@dister/testing";
 import { logStoreConformance } from "@dister/testing/conformance";
-import { ENTRY_KIND, type LogEntry } from "@dister/types/internal";
+import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import { expect, it, test } from "vitest";
 import { InstrumentedLog, type StoredWrite } from "./instrumented-log.ts";
 

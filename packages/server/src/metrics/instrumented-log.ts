@@ -1,13 +1,4 @@
-import type {
-  Clock,
-  HardState,
-  LogCheck,
-  LogEntry,
-  LogPosition,
-  LogRecovery,
-  LogStore,
-  LogWrite,
-} from "@dister/types/internal";
+import type { Clock, HardState, LogCheck, LogEntry, LogPosition, LogRecovery, LogStore, LogWrite } from "@dister/types";
 
 /** A durable write to the log. */
 export interface StoredWrite {

@@ -1,6 +1,6 @@
 import { createHistogram } from "node:perf_hooks";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft/internal";
-import type { Scheduler, Service } from "@dister/types/internal";
+import type { Scheduler, Service } from "@dister/types";
 import { Counter, Gauge, Registry } from "prom-client";
 import {
   accountMetrics,

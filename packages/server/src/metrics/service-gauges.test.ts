@@ -1,4 +1,4 @@
-import { LIMITS, type Service } from "@dister/types/internal";
+import { LIMITS, type Service } from "@dister/types";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";

@@ -1,5 +1,6 @@
-import { stateOf } from "@dister/model";
-import { type InstanceState, LIMITS, type Service } from "@dister/types/internal";
+import { stateOf } from "@dister/model/services";
+import { LIMITS, type Service } from "@dister/types";
+import type { InstanceState } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { gauge } from "./gauges.ts";
 

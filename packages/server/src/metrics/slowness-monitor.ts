@@ -1,4 +1,6 @@
-import { type Clock, type Freshness, type Logger, type Timer, untilTick } from "@dister/types/internal";
+import type { Clock, Logger, Timer } from "@dister/types";
+import type { Freshness } from "@dister/types/internal";
+import { untilTick } from "@dister/types/internal/timers";
 import type { InstrumentedLog, StoredWrite } from "./instrumented-log.ts";
 
 const CHECK_MS = 250;

@@ -1,16 +1,6 @@
 import { rankByKey } from "@dister/balance";
-import {
-  type AdapterRelay,
-  ANONYMOUS,
-  DisterError,
-  drawHexId,
-  type Finding,
-  LIMITS,
-  type NodeInfo,
-  type ObservedAddress,
-  ROLE,
-  type Timer,
-} from "@dister/types/internal";
+import { DisterError, LIMITS, type NodeInfo, type ObservedAddress, ROLE, type Timer } from "@dister/types";
+import { type AdapterRelay, ANONYMOUS, drawHexId, type Finding } from "@dister/types/internal";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";

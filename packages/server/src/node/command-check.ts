@@ -1,5 +1,6 @@
 import { decodeCommand, encodeCommand } from "@dister/store";
-import { type Command, checkObject, DisterError, invalidArgument, isDisterError } from "@dister/types/internal";
+import { type Command, DisterError, isDisterError } from "@dister/types";
+import { checkObject, invalidArgument } from "@dister/types/internal/arguments";
 
 /**
  * Checks a command that a caller has built by hand, by encoding it and decoding it again. The encoder alone trusts the compiler:

@@ -1,12 +1,7 @@
-import {
-  type Caller,
-  type Clock,
-  DisterError,
-  type HttpAdapter,
-  isOwnMachine,
-  type NodeInfo,
-  sleep,
-} from "@dister/types/internal";
+import { type Clock, DisterError, type NodeInfo } from "@dister/types";
+import type { Caller, HttpAdapter } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
+import { sleep } from "@dister/types/internal/timers";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";

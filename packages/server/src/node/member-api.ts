@@ -1,5 +1,5 @@
+import { type CommandOutcome, logIdIndex, type NodeId } from "@dister/types";
 import type { MemberEvent } from "@dister/types/internal";
-import { type CommandOutcome, logIdIndex, type NodeId } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";

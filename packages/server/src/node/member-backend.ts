@@ -1,23 +1,25 @@
 import {
-  type Backend,
-  type BackendCall,
-  type BackendState,
-  type Caller,
   type Clock,
-  type Consistency,
   DisterError,
-  type Freshness,
-  type InstanceName,
   isDisterError,
   type Lease,
   type LeaseId,
   type LogId,
   type Member,
-  NO_MEMBERSHIP,
   type NodeId,
+} from "@dister/types";
+import {
+  type Backend,
+  type BackendCall,
+  type BackendState,
+  type Caller,
+  type Consistency,
+  type Freshness,
+  type InstanceName,
+  NO_MEMBERSHIP,
   type Permission,
+  type ServiceReport,
 } from "@dister/types/internal";
-import type { ServiceReport } from "@dister/types/internal/schemas";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import type { LeaseOwners, Policy } from "../dispatch/policy.ts";

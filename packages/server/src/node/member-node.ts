@@ -1,22 +1,19 @@
-import { fullestOwners, listed } from "@dister/model";
+import { listed } from "@dister/model/services";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft/internal";
 import { decodeCommand } from "@dister/store";
 import {
-  type Backend,
   type Command,
   type CommandOutcome,
-  checkNumber,
   DisterError,
-  drawHexId,
   type Member,
   type NodeInfo,
   type NodeProblem,
   type ObservedAddress,
   RAFT_ROLE,
-  sleep,
-  stateVersionOf,
-  voterIds,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { type Backend, drawHexId, stateVersionOf, voterIds } from "@dister/types/internal";
+import { checkNumber } from "@dister/types/internal/arguments";
+import { sleep } from "@dister/types/internal/timers";
 import { Formation } from "../cluster/bootstrap/formation.ts";
 import { SplitBrainCheck } from "../cluster/bootstrap/split-brain-check.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
@@ -35,6 +32,7 @@ import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.t
 import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import { fullestOwners } from "../features/owners/fullest-owners.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { seenQuorum } from "../features/problems/quorum.ts";
 import { Gateway } from "../gateway/gateway.ts";

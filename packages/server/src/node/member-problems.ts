@@ -1,6 +1,7 @@
-import { fullestOwners } from "@dister/model";
-import { type Finding, type Member, ROLE } from "@dister/types/internal";
+import { type Member, ROLE } from "@dister/types";
+import type { Finding } from "@dister/types/internal";
 import { clientLimitProblems } from "../features/client-nodes/client-limit.ts";
+import { fullestOwners } from "../features/owners/fullest-owners.ts";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
 import {
   hostProblems,

@@ -1,7 +1,9 @@
 // Checks the arguments of `MemberNode` and `ClientNode`, and adds their defaults. Everything here throws
-// `DISTER_ERR_INVALID`. A client node loads this file, so it must not import Raft or the store.
+// `DISTER_ERR_INVALID`. A client node loads this file, so it must not import Raft or the state machine.
 
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
+import { NO_LOGGER, type ObservedAddress, type Optional, ROLE } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import {
   accepts,
   CONTRACT_CHECKS,
@@ -14,17 +16,13 @@ import {
   checkOneOf,
   checkPort,
   checkString,
-  DEFAULT_PORTS,
+  guardedLogger,
   invalidArgument,
-  NO_LOGGER,
-  type ObservedAddress,
-  type Optional,
-  ROLE,
   TIMER_MS_MAX,
   withDefaults,
-} from "@dister/types/internal";
+} from "@dister/types/internal/arguments";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
-import { guardedLogger, systemClock, systemRng } from "@dister/types/internal/system";
+import { systemClock, systemRng } from "@dister/types/system";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { checkIdentityFile } from "../cluster/identity/self-arguments.ts";

@@ -10,7 +10,7 @@ import type {
   StateMachine,
   StateReader,
   Transport,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import type { ApplicationRules } from "../dispatch/application-rules.ts";

@@ -1,14 +1,7 @@
 /** Requests and replies of the calls from agents to members. */
 
-import {
-  type Check,
-  type CheckStatus,
-  type ClusterId,
-  type FileSource,
-  type InstanceConfig,
-  type InstanceName,
-  LIMITS,
-} from "@dister/types/internal";
+import { type ClusterId, LIMITS } from "@dister/types";
+import type { Check, CheckStatus, FileSource, InstanceConfig, InstanceName } from "@dister/types/internal";
 import * as z from "zod";
 import { ObserverReportSchema } from "./member-messages.ts";
 

@@ -1,6 +1,6 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-import type { LogId, NodeId } from "@dister/types/internal";
+import type { LogId, NodeId } from "@dister/types";
 import type { AgentAnswer } from "./agent-messages.ts";
 
 /**

@@ -2,8 +2,9 @@
 
 import type { CoreStatus } from "@dister/raft/internal";
 import type { Commitment } from "@dister/raft/internal/identity";
-import type { SubscriberView } from "@dister/types/internal";
-import { type NodeId, STATUS } from "@dister/types/internal";
+import { type Membership, type NodeId, STATUS } from "@dister/types";
+import { parseMembership, type SubscriberView } from "@dister/types/internal";
+import { NodeInfoSchema } from "@dister/types/internal/schemas";
 import * as z from "zod";
 
 /** Reply of an initial member to a proposal. */
@@ -86,3 +87,19 @@ export interface MemberSubscribers {
   readonly subscribers: readonly (readonly [key: string, view: Omit<SubscriberView, "node">])[];
   readonly omitted: number;
 }
+
+/** All nodes known to a peer, including itself. */
+export const NodeInfosSchema = z.array(NodeInfoSchema).max(10_000);
+
+/** A membership, validated like one from the log. */
+const MembershipSchema = z.unknown().transform((value, context): Membership => {
+  try {
+    return parseMembership(value);
+  } catch (error) {
+    context.addIssue({ code: "custom", message: (error as Error).message });
+    return z.NEVER;
+  }
+});
+
+/** A proposal to bootstrap a cluster. */
+export const BootstrapProposalSchema = z.object({ clusterId: NodeInfoSchema.shape.id, membership: MembershipSchema });

@@ -1,4 +1,4 @@
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
 import { type BodyLimits, KEYS_BODY } from "@dister/types/internal/api";
 import { assertJsonShape } from "@dister/types/internal/schemas";
 

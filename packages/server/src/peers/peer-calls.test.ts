@@ -1,6 +1,6 @@
 import type { MemoryPeer } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, type Role } from "@dister/types/internal";
+import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, type Role } from "@dister/types";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "../../test/memory-cluster.ts";
 import { encodeForwarded } from "../transport/forwarded.ts";

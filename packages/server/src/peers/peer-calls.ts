@@ -8,15 +8,9 @@ import {
   type NodeInfo,
   type NodeProblem,
   type PeerAddress,
-  type ServiceChecks,
-  type StateDigest,
-} from "@dister/types/internal";
-import {
-  BootstrapProposalSchema,
-  NamesSchema,
-  NodeInfoSchema,
-  ServiceReportsSchema,
-} from "@dister/types/internal/schemas";
+} from "@dister/types";
+import type { ServiceChecks, StateDigest } from "@dister/types/internal";
+import { NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/internal/schemas";
 import * as z from "zod";
 import {
   type AgentChecks,
@@ -34,6 +28,7 @@ import {
 } from "./client-messages.ts";
 import {
   type Acknowledgments,
+  BootstrapProposalSchema,
   type InitialMemberState,
   type LeaderView,
   type MemberSubscribers,

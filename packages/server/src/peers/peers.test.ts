@@ -1,4 +1,5 @@
-import { DisterError, type ErrorCode, membershipOf, type NodeId, ROLE, type RpcHandler } from "@dister/types/internal";
+import { DisterError, type ErrorCode, type NodeId, ROLE, type RpcHandler } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../test/node-info.ts";
 import { peersOver } from "../../test/peers-over.ts";

@@ -1,15 +1,7 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import {
-  DisterError,
-  invariant,
-  isDisterError,
-  type NodeId,
-  type NodeInfo,
-  type PeerRpc,
-  ROLE,
-  roleName,
-  TIMER_MS_MAX,
-} from "@dister/types/internal";
+import { DisterError, isDisterError, type NodeId, type NodeInfo, type PeerRpc, ROLE } from "@dister/types";
+import { invariant } from "@dister/types/internal";
+import { TIMER_MS_MAX } from "@dister/types/internal/arguments";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import type { CallOutcome } from "../metrics/metrics.ts";
 import { NODE_JSON, parseNodeJson } from "./node-json.ts";
@@ -23,6 +15,7 @@ import {
   type PeerReply,
   type PeerRequest,
 } from "./peer-calls.ts";
+import { roleName } from "./role-names.ts";
 
 /** The size of the largest request that is kept for a repetition. */
 const REPEATED_BYTES_MAX = 4 * 1024;

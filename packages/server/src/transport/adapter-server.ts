@@ -1,18 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import {
-  type AdapterReply,
-  type AdapterRequest,
-  accepts,
-  type Caller,
-  CONTRACT_CHECKS,
-  checkFunction,
-  checkPort,
-  checkString,
-  type ErrorCode,
-  type HttpAdapter,
-  isDisterError,
-} from "@dister/types/internal";
+import { type ErrorCode, isDisterError } from "@dister/types";
+import type { AdapterReply, AdapterRequest, Caller, HttpAdapter } from "@dister/types/internal";
 import { KEYS_BODY } from "@dister/types/internal/api";
+import { accepts, CONTRACT_CHECKS, checkFunction, checkPort, checkString } from "@dister/types/internal/arguments";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { CALLER_GONE } from "../dispatch/request.ts";
 import type { Metrics } from "../metrics/metrics.ts";

@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
-import { type BodyKey, LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { BodyKey } from "@dister/types/internal";
 import { type CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";
 import { type Chunk, SharedChunks } from "../dispatch/shared.ts";
 

@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import type { DisterError } from "@dister/types/internal";
+import type { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
 import { RequestAuth } from "../dispatch/request-auth.ts";

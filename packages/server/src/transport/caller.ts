@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
-import { isLoopback } from "@dister/model";
 import type { Caller } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 
 const BEARER = /^bearer +/i;
 const PROXY_HEADERS = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { join } from "node:path";
-import { DisterError, type Logger } from "@dister/types/internal";
+import { DisterError, type Logger } from "@dister/types";
 import { REPLY_HEADERS } from "./http-errors.ts";
 
 const PREFIX = "/ui/";

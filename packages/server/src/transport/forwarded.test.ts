@@ -1,6 +1,6 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { ManualClock } from "@dister/testing";
-import type { NodeInfo } from "@dister/types/internal";
+import type { NodeInfo } from "@dister/types";
 import { expect, it } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";

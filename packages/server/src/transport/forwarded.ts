@@ -1,20 +1,15 @@
+import { type Clock, DisterError, isDisterError, type LogId, type NodeInfo, type Scheduler } from "@dister/types";
 import {
   type AdapterReply,
   type AdapterRequest,
   type AgentNode,
   type Caller,
-  type Clock,
-  DisterError,
   type HttpAdapter,
-  isDisterError,
   isOperationName,
-  type LogId,
-  type NodeInfo,
   ROUTES,
-  type Scheduler,
 } from "@dister/types/internal";
+import { asBuffer } from "@dister/types/internal/platform";
 import { parseOrThrow } from "@dister/types/internal/schemas";
-import { asBuffer } from "@dister/types/internal/system";
 import * as z from "zod";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { DisterError, type Logger, writtenAddress } from "@dister/types/internal";
+import { DisterError, type Logger } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Capacity } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";

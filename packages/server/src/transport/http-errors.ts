@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
-import { type ApiError, DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import type { ApiError } from "@dister/types/internal";
 import { errorBody } from "../dispatch/request.ts";
 import { http } from "./node-http.ts";
 

@@ -1,11 +1,10 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { Readable } from "node:stream";
+import { DisterError, type LogId } from "@dister/types";
 import {
   type ApiSuccess,
   type BodyKey,
   type Caller,
-  DisterError,
-  type LogId,
   NUMBERED_ID_HEADER,
   type OperationName,
   type Route,

@@ -3,7 +3,7 @@ import { connect, type Socket } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { until } from "@dister/testing/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { systemClock } from "@dister/types/system";
 import { expect, onTestFinished, test } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import { HttpListener } from "./http-listener.ts";

@@ -3,7 +3,7 @@ import type { OutgoingHttpHeaders, RequestListener, Server, ServerResponse } fro
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
-import { type Clock, LIMITS, type Scheduler } from "@dister/types/internal";
+import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CALLER_GONE } from "../dispatch/request.ts";
 import { ApiMessage } from "./api-message.ts";

@@ -1,7 +1,7 @@
 import type { Readable } from "node:stream";
-import { TurnScheduler } from "@dister/model";
-import { LIMITS } from "@dister/types/internal";
-import { systemClock as clock } from "@dister/types/internal/system";
+import { TurnScheduler } from "@dister/model/scheduling";
+import { LIMITS } from "@dister/types";
+import { systemClock as clock } from "@dister/types/system";
 import { expect, it } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";

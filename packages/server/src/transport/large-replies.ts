@@ -1,5 +1,7 @@
 import { Readable } from "node:stream";
-import { type AccountName, type BodyKey, type Clock, type Scheduler, sleep } from "@dister/types/internal";
+import type { Clock, Scheduler } from "@dister/types";
+import type { AccountName, BodyKey } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";

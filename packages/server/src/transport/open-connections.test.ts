@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { ManualClock } from "@dister/testing";
-import { LIMITS, type Scheduler } from "@dister/types/internal";
+import { LIMITS, type Scheduler } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import { OpenConnections } from "./open-connections.ts";

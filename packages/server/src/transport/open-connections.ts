@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { type Clock, LIMITS, type Scheduler, writtenAddress } from "@dister/types/internal";
+import { type Clock, LIMITS, type Scheduler } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
 import { CallAccount, type Connection } from "../dispatch/call-account.ts";
 

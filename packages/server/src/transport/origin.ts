@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
-import { DisterError, NUMBERED_ID_HEADER } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { NUMBERED_ID_HEADER } from "@dister/types/internal";
 import { REPLY_HEADERS } from "./http-errors.ts";
 
 /** Allowed hosts and web origins, in addition to local programs. */

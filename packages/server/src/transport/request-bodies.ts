@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { BodyLimits } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
 

@@ -1,5 +1,7 @@
-import { DisterError, NAME_IN_QUERY, nearest, type OperationName, ROUTES } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { NAME_IN_QUERY, type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
+import { nearest } from "@dister/types/internal/arguments";
 import createRouter from "find-my-way";
 import type { ApiRequest } from "../dispatch/request.ts";
 

@@ -1,4 +1,5 @@
-import { type Scheduler, SOCKET_PROTOCOL } from "@dister/types/internal";
+import type { Scheduler } from "@dister/types";
+import { SOCKET_PROTOCOL } from "@dister/types/internal";
 import type { WebSocket } from "ws";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";

@@ -1,20 +1,18 @@
+import { DisterError, isDisterError, LIMITS, type Scheduler } from "@dister/types";
 import {
   type Caller,
-  DisterError,
-  isDisterError,
   isOperationName,
-  LIMITS,
   type NodeResource,
   ROUTES,
-  type Scheduler,
   SOCKET_PATH,
   SOCKET_PROTOCOL,
 } from "@dister/types/internal";
-import { compiled, KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/internal/api";
+import { KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import type { WebSocket } from "ws";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
 import { CallAccount, type Connection, STALLED_MS } from "../dispatch/call-account.ts";
+import { compiled } from "../dispatch/compiled.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { countValues, parseJson } from "../dispatch/json-text.ts";
 import type { Match, Router } from "./router.ts";

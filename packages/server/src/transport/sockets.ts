@@ -1,14 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import {
-  type Clock,
-  DisterError,
-  LIMITS,
-  type Logger,
-  SOCKET_PATH,
-  SOCKET_PROTOCOL,
-  type Timer,
-} from "@dister/types/internal";
+import { type Clock, DisterError, LIMITS, type Logger, type Timer } from "@dister/types";
+import { SOCKET_PATH, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { type WebSocket, WebSocketServer } from "ws";
 import { identifyCaller } from "./caller.ts";
 import { rawError } from "./http-errors.ts";

@@ -1,12 +1,7 @@
-import { compareText, grantsRights, isExpired, nodeOfToken, rulesOf } from "@dister/model";
-import {
-  type Access,
-  type AccessCommand,
-  ANONYMOUS,
-  type Authorization,
-  LIMITS,
-  type Token,
-} from "@dister/types/internal";
+import { grantsRights, isExpired, nodeOfToken, rulesOf } from "@dister/model/access";
+import { compareText } from "@dister/model/collections";
+import { LIMITS } from "@dister/types";
+import { type Access, type AccessCommand, ANONYMOUS, type Authorization, type Token } from "@dister/types/internal";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";

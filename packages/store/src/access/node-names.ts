@@ -1,7 +1,8 @@
 // Decides whether a name is available for a new node.
 
-import { isExpired } from "@dister/model";
-import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types/internal";
+import { isExpired } from "@dister/model/access";
+import type { ServiceInstance } from "@dister/types";
+import { type Machine, nodeTokenName, type Token } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import type { AccessState } from "./table.ts";
 import { invitedName } from "./tokens.ts";

@@ -1,12 +1,11 @@
+import { LIMITS, ROLE as NODE_ROLES } from "@dister/types";
 import {
   type Access,
   type AccessRole,
   type Amounts,
   type Authority,
   byResource,
-  LIMITS,
   NO_ACCESS_CONTROL,
-  ROLE as NODE_ROLES,
   type Rule,
   type Token,
 } from "@dister/types/internal";

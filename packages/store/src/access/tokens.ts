@@ -1,7 +1,7 @@
-import { quotaOf } from "@dister/model";
 import { type AccessRole, type Amounts, ANONYMOUS, type Token, type Tokens } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
+import { quotaOf } from "./quota.ts";
 
 type Roles = ReadonlyMap<string, AccessRole>;
 

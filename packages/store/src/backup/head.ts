@@ -1,14 +1,15 @@
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
+import type { Membership } from "@dister/types";
 import {
   assertFormat,
   BACKUP,
+  type BackupHead,
   decodeMembership,
   encodeMembership,
   invariant,
-  type Membership,
 } from "@dister/types/internal";
-import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
+import { BackupHeadSchema } from "@dister/types/internal/schemas";
 import { snapshotError } from "../snapshot/chunks.ts";
 import { assertStateVersion } from "../state-version.ts";
 

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { BACKUP, LIMITS, type Membership } from "@dister/types/internal";
-import type { BackupHead } from "@dister/types/internal/schemas";
+import { LIMITS, type Membership } from "@dister/types";
+import { BACKUP, type BackupHead } from "@dister/types/internal";
 import { snapshotError } from "../snapshot/chunks.ts";
 import { backupHeadLength, decodeBackupHead } from "./head.ts";
 

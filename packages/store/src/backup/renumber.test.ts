@@ -1,4 +1,4 @@
-import { LIMITS, logIdOf } from "@dister/types/internal";
+import { LIMITS, logIdOf } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { startIndex } from "./renumber.ts";

@@ -1,12 +1,5 @@
-import {
-  checkInteger,
-  checkNumber,
-  checkObject,
-  DisterError,
-  type LogId,
-  logIdIndex,
-  logIdOf,
-} from "@dister/types/internal";
+import { DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
+import { checkInteger, checkNumber, checkObject } from "@dister/types/internal/arguments";
 import { getAccess, setAccess } from "../access/table.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";

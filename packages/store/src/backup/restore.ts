@@ -1,16 +1,6 @@
-import {
-  checkArray,
-  checkBytes,
-  checkMethods,
-  checkString,
-  DisterError,
-  invalidArgument,
-  isDisterError,
-  type LogPosition,
-  type Membership,
-  type SnapshotSink,
-} from "@dister/types/internal";
-import type { BackupHead } from "@dister/types/internal/schemas";
+import { DisterError, isDisterError, type LogPosition, type Membership, type SnapshotSink } from "@dister/types";
+import type { BackupHead } from "@dister/types/internal";
+import { checkArray, checkBytes, checkMethods, checkString, invalidArgument } from "@dister/types/internal/arguments";
 import { KEY_TABLE } from "../keys/table.ts";
 import { SERVICE_TABLE } from "../services/table.ts";
 import { snapshotError } from "../snapshot/chunks.ts";

@@ -1,7 +1,9 @@
 import { createCipheriv, createDecipheriv, scrypt } from "node:crypto";
 import { promisify } from "node:util";
-import { isRedacted, redactField, splitSecret } from "@dister/model";
-import { DisterError, REDACTED } from "@dister/types/internal";
+import { redactField, splitSecret } from "@dister/model/services";
+import { DisterError } from "@dister/types";
+import { REDACTED } from "@dister/types/internal";
+import { isRedacted } from "../services/check-identity.ts";
 import { parseDefinition } from "../services/definition.ts";
 import { INSTANCE_TABLE, type InstanceRow } from "../services/table.ts";
 import { snapshotError } from "../snapshot/chunks.ts";

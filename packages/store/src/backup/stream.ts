@@ -1,14 +1,8 @@
 import { createHash } from "node:crypto";
-import {
-  BACKUP,
-  checkMethods,
-  checkObject,
-  checkString,
-  invalidArgument,
-  invariant,
-  type SnapshotSource,
-} from "@dister/types/internal";
-import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
+import type { SnapshotSource } from "@dister/types";
+import { BACKUP, type BackupHead, invariant } from "@dister/types/internal";
+import { checkMethods, checkObject, checkString, invalidArgument } from "@dister/types/internal/arguments";
+import { BackupHeadSchema } from "@dister/types/internal/schemas";
 import { encodeBackupHead } from "./head.ts";
 import { omitSecrets, type RewriteDefinition, secretsEncryption, secretsRewriter } from "./secrets.ts";
 

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { asBuffer } from "@dister/types/internal/system";
+import { asBuffer } from "@dister/types/internal/platform";
 
 /** Thrown when bytes cannot be decoded. Callers convert it to the error of their own format. */
 export class BytesError extends Error {}

@@ -1,4 +1,5 @@
-import { DisterError, describeValue } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { describeValue } from "@dister/types/internal/arguments";
 import { ByteReader, ByteWriter, InvalidValue } from "./bytes.ts";
 
 /**

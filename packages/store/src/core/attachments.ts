@@ -1,4 +1,4 @@
-import type { LeaseId } from "@dister/types/internal";
+import type { LeaseId } from "@dister/types";
 
 /** An index from a holder (a lease or an agent) to the names of the keys, locks, or instances that depend on it. */
 export class Attachments<Holder = LeaseId> {

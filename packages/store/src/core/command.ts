@@ -1,11 +1,5 @@
-import {
-  type ChangeEvent,
-  type Command,
-  type CommandOutcome,
-  type ConflictCondition,
-  DisterError,
-  type ErrorDetails,
-} from "@dister/types/internal";
+import { type ChangeEvent, type Command, type CommandOutcome, DisterError, type ErrorDetails } from "@dister/types";
+import type { ConflictCondition } from "@dister/types/internal";
 import type { Codec } from "../codec/codec.ts";
 import type { Variant } from "../codec/composite.ts";
 import type { StateHead } from "./state-head.ts";

@@ -1,4 +1,5 @@
-import { type InstanceName, type Lease, type LeaseId, LIMITS } from "@dister/types/internal";
+import { type Lease, type LeaseId, LIMITS } from "@dister/types";
+import type { InstanceName } from "@dister/types/internal";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, chars, text } from "../codec/codec.ts";
 import type { Fields } from "../codec/composite.ts";

@@ -1,4 +1,5 @@
-import { LIMITS, RESOURCES } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { RESOURCES } from "@dister/types/internal";
 import { expect, test, vi } from "vitest";
 import { Ledger } from "./ledger.ts";
 

@@ -1,8 +1,8 @@
-import { compareText } from "@dister/model";
+import { compareText } from "@dister/model/collections";
+import type { KvRecord } from "@dister/types";
 import {
   type Amounts,
   byResource,
-  type KvRecord,
   type OwnerUsage,
   RESOURCE_NAMES,
   RESOURCES,

@@ -1,4 +1,4 @@
-import { mapLazily } from "@dister/model";
+import { mapLazily } from "@dister/model/collections";
 /** Primary key of a row. Rows are sorted by this key, and text keys are compared by their UTF-8 bytes. */
 export type RowKey = string | number;
 

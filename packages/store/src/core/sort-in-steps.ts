@@ -1,4 +1,4 @@
-import { compareText } from "@dister/model";
+import { compareText } from "@dister/model/collections";
 import type { RowKey } from "./row-map.ts";
 
 /** How many rows are sorted in one step, which takes about a millisecond. */

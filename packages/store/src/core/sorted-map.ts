@@ -1,4 +1,4 @@
-import { compareText, SortedList } from "@dister/model";
+import { compareText, SortedList } from "@dister/model/collections";
 import { RowMap, type Rows } from "./row-map.ts";
 
 /** Values by name, sorted by the UTF-8 bytes of the names. */

@@ -1,10 +1,5 @@
-import {
-  decodeMembership,
-  encodeMembership,
-  type LogId,
-  type LogPosition,
-  type Membership,
-} from "@dister/types/internal";
+import type { LogId, LogPosition, Membership } from "@dister/types";
+import { decodeMembership, encodeMembership } from "@dister/types/internal";
 import { type Codec, convert, text, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
 import { ROW_BYTES_MAX } from "./table.ts";

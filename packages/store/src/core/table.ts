@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
-import { mapLazily } from "@dister/model";
-import type { LogPosition } from "@dister/types/internal";
+import { mapLazily } from "@dister/model/collections";
+import type { LogPosition } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, decode, encode } from "../codec/codec.ts";
 import type { RowKey, Rows } from "./row-map.ts";

@@ -1,4 +1,4 @@
-import { type ChangeEvent, LIMITS } from "@dister/types/internal";
+import { type ChangeEvent, LIMITS } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { ChangeHistory } from "./change-history.ts";
 

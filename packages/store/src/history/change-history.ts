@@ -1,4 +1,4 @@
-import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/types/internal";
+import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/types";
 import { contentBytes, textBytes } from "../core/ledger.ts";
 import { gapsFor, isDeletion, withoutDeletedValue } from "./deletions.ts";
 

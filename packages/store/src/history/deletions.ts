@@ -1,4 +1,5 @@
-import type { ChangeEvent, ChangeGap } from "@dister/types/internal";
+import type { ChangeEvent } from "@dister/types";
+import type { ChangeGap } from "@dister/types/internal";
 
 /** A deletion that is too large for the history is stored as at most this many ranges of names. */
 const RANGES_MAX = 32;

@@ -1,4 +1,4 @@
-import type { ChangeEvent, LogId } from "@dister/types/internal";
+import type { ChangeEvent, LogId } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { constant } from "../codec/codec.ts";
 import type { StateHead } from "../core/state-head.ts";

@@ -1,4 +1,5 @@
-import { type KeyCommand, type KvRecord, LIMITS } from "@dister/types/internal";
+import { type KvRecord, LIMITS } from "@dister/types";
+import type { KeyCommand } from "@dister/types/internal";
 import { convert, text, uint, wrongType } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, conflict } from "../core/command.ts";

@@ -1,4 +1,5 @@
-import { type KvRecord, LIMITS, type PutOperation } from "@dister/types/internal";
+import { type KvRecord, LIMITS } from "@dister/types";
+import type { PutOperation } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { type Codec, constant, refine, text, uint } from "../codec/codec.ts";
 import { type Fields, optional, struct } from "../codec/composite.ts";

@@ -1,5 +1,5 @@
-import { compareText } from "@dister/model";
-import type { KvRecord } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import type { KvRecord } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { decode, encode } from "../codec/codec.ts";
 import { messageBytes, textBytes } from "../core/ledger.ts";

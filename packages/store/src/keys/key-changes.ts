@@ -1,4 +1,4 @@
-import type { KvRecord, LogId } from "@dister/types/internal";
+import type { KvRecord, LogId } from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";

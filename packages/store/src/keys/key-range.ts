@@ -1,4 +1,5 @@
-import { compareText, RESERVED_PREFIX, skipsReservedKeys } from "@dister/model";
+import { compareText } from "@dister/model/collections";
+import { RESERVED_PREFIX, skipsReservedKeys } from "@dister/model/keys";
 
 /**
  * A range of sorted keys. It starts at `from`, or after `from` if `exclusive` is true. It ends before `to`, or has no upper bound

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import { type KvRecord, LIMITS } from "@dister/types/internal";
+import { type KvRecord, LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MEMORY_PATH, openForWriting } from "../sqlite/database.ts";

@@ -1,4 +1,4 @@
-import type { KvRecord } from "@dister/types/internal";
+import type { KvRecord } from "@dister/types";
 import { textBytes } from "../core/ledger.ts";
 import type { RowChange } from "../core/table.ts";
 import { KeyBlock } from "./key-block.ts";

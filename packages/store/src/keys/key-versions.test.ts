@@ -1,4 +1,4 @@
-import { type KeyVersion, LIMITS } from "@dister/types/internal";
+import { type KeyVersion, LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { Ledger } from "../core/ledger.ts";
 import { KeyVersions, type SavedVersion } from "./key-versions.ts";

@@ -1,4 +1,4 @@
-import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types/internal";
+import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 

@@ -1,12 +1,6 @@
-import { compareText } from "@dister/model";
-import {
-  checkInteger,
-  checkNumber,
-  checkObject,
-  checkString,
-  type KvRecord,
-  type StateReader,
-} from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import type { KvRecord, StateReader } from "@dister/types";
+import { checkInteger, checkNumber, checkObject, checkString } from "@dister/types/internal/arguments";
 import { messageBytes } from "../core/ledger.ts";
 import type { KeyBlock } from "./key-block.ts";
 import { type KeyRange, listedRanges } from "./key-range.ts";

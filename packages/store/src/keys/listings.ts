@@ -1,4 +1,4 @@
-import { DisterError, LIMITS, type StateReader } from "@dister/types/internal";
+import { DisterError, LIMITS, type StateReader } from "@dister/types";
 
 type Listing = Pick<StateReader, "kvPage">;
 

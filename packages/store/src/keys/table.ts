@@ -1,5 +1,5 @@
-import { mapLazily } from "@dister/model";
-import { type KvRecord, LIMITS } from "@dister/types/internal";
+import { mapLazily } from "@dister/model/collections";
+import { type KvRecord, LIMITS } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
 import { encode, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";

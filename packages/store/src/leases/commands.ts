@@ -1,5 +1,6 @@
-import { compareText } from "@dister/model";
-import { type LeaseCommand, type LeaseEndCommand, type LeaseOptions, LIMITS } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { LIMITS } from "@dister/types";
+import type { LeaseCommand, LeaseEndCommand, LeaseOptions } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { choice, flag, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";

@@ -1,5 +1,5 @@
-import { compareText } from "@dister/model";
-import type { Lease, LeaseId, Lock } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import type { Lease, LeaseId, Lock } from "@dister/types";
 import type { ApplyContext } from "../core/command.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";

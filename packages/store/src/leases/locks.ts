@@ -1,12 +1,5 @@
-import {
-  type Lease,
-  type LeaseId,
-  LIMITS,
-  type Lock,
-  type LockClaim,
-  type LockOperation,
-  type LogId,
-} from "@dister/types/internal";
+import { type Lease, type LeaseId, LIMITS, type Lock, type LogId } from "@dister/types";
+import type { LockClaim, LockOperation } from "@dister/types/internal";
 import type { Attachments } from "../core/attachments.ts";
 import { busy } from "../core/command.ts";
 import { type Owner, type Tally, textBytes } from "../core/ledger.ts";

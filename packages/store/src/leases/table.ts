@@ -1,12 +1,5 @@
-import {
-  type Lease,
-  type LeaseDependency,
-  type LeaseOptions,
-  LIMITS,
-  type Lock,
-  type LockClaim,
-  logIdIndex,
-} from "@dister/types/internal";
+import { type Lease, LIMITS, type Lock, logIdIndex } from "@dister/types";
+import type { LeaseDependency, LeaseOptions, LockClaim } from "@dister/types/internal";
 import { constant, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, KEY, NAME } from "../core/fields.ts";

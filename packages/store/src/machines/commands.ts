@@ -1,6 +1,6 @@
-import { definitionOf, joinConflict, previousAddress } from "@dister/model";
+import { definitionOf, joinConflict, previousAddress } from "@dister/model/services";
+import { LIMITS } from "@dister/types";
 import {
-  LIMITS,
   MACHINE_MODES,
   type Machine,
   type MachineCommand,

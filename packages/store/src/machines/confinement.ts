@@ -2,15 +2,11 @@
 // on commands, so it covers every API.
 
 import { isDeepStrictEqual } from "node:util";
-import { isOfAgent, NODE_CHECKS_SERVICE, nodeInstanceId, nodeOfToken } from "@dister/model";
-import {
-  type Command,
-  type InstanceConfig,
-  type InstanceName,
-  nodeTokenName,
-  type ServiceSpec,
-  type StampedCommand,
-} from "@dister/types/internal";
+import { nodeOfToken } from "@dister/model/access";
+import { NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
+import { isOfAgent } from "@dister/model/services";
+import type { Command, ServiceSpec, StampedCommand } from "@dister/types";
+import { type InstanceConfig, type InstanceName, nodeTokenName } from "@dister/types/internal";
 import type { AccessState } from "../access/table.ts";
 import { Rejection } from "../core/command.ts";
 import type { StateHead } from "../core/state-head.ts";

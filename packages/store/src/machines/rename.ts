@@ -1,5 +1,7 @@
-import { escapedId, machineKeyOf, machineKeys, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model";
-import { type InstanceName, LIMITS, type MachineRenameCommand, type ServiceInstance } from "@dister/types/internal";
+import { escapedId, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
+import { machineKeyOf, machineKeys } from "@dister/model/services";
+import { LIMITS, type ServiceInstance } from "@dister/types";
+import type { InstanceName, MachineRenameCommand } from "@dister/types/internal";
 import { conflict, Rejection } from "../core/command.ts";
 import { stringifyDefinition } from "../services/definition.ts";
 import { putMachine, updateDrains } from "../services/machine-changes.ts";

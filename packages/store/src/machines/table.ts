@@ -1,4 +1,5 @@
-import { type AgentPlace, LIMITS, MACHINE_MODES, type Machine } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { type AgentPlace, MACHINE_MODES, type Machine } from "@dister/types/internal";
 import { assertObject, type Codec, choice, constant, convert, text, uint } from "../codec/codec.ts";
 import { list, optional, pair, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, NAME } from "../core/fields.ts";

@@ -1,5 +1,7 @@
-import { compareText, instanceKey } from "@dister/model";
-import { type Lease, LIMITS, type OwnerRemoveCommand } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { instanceKey } from "@dister/model/services";
+import { type Lease, LIMITS } from "@dister/types";
+import type { OwnerRemoveCommand } from "@dister/types/internal";
 import { list, struct } from "../codec/composite.ts";
 import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
 import { KEY, NAME } from "../core/fields.ts";

@@ -1,5 +1,5 @@
-import { parseRequestId } from "@dister/model";
-import { LIMITS } from "@dister/types/internal";
+import { parseRequestId } from "@dister/model/access";
+import { LIMITS } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
 import { Ledger } from "../core/ledger.ts";
 import { RequestIds } from "./request-ids.ts";

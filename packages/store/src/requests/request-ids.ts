@@ -1,5 +1,5 @@
-import type { RequestIdParts } from "@dister/model";
-import { type CommandOutcome, isDisterError, LIMITS } from "@dister/types/internal";
+import type { RequestIdParts } from "@dister/model/access";
+import { type CommandOutcome, isDisterError, LIMITS } from "@dister/types";
 import { busy, Rejection } from "../core/command.ts";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";

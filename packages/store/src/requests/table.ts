@@ -1,4 +1,4 @@
-import { type CommandOutcome, type ErrorCode, type ErrorDetails, LIMITS } from "@dister/types/internal";
+import { type CommandOutcome, type ErrorCode, type ErrorDetails, LIMITS } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
 import { type Codec, convert, text, uint } from "../codec/codec.ts";
 import { list, nullable, optional, pair, struct } from "../codec/composite.ts";

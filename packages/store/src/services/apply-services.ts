@@ -1,9 +1,9 @@
-import { isAbsent, isExpiredForGood, isForgotten, isInDoubt, isLastResortOver } from "@dister/model";
+import { isAbsent, isExpiredForGood, isForgotten, isInDoubt, isLastResortOver } from "@dister/model/services";
+import type { ServiceInstance } from "@dister/types";
 import {
   hasSettings,
   type InstanceName,
   type ModeChange,
-  type ServiceInstance,
   type ServiceRecord,
   type StatusChange,
 } from "@dister/types/internal";

@@ -1,7 +1,8 @@
 // Manages the deadlines of `ttl` checks. The API never shows these deadlines, so changing one emits no event and wakes no watch.
 
-import { isAbsent } from "@dister/model";
-import { LIMITS, type ServiceInstance, type StatusChange } from "@dister/types/internal";
+import { isAbsent } from "@dister/model/services";
+import { LIMITS, type ServiceInstance } from "@dister/types";
+import type { StatusChange } from "@dister/types/internal";
 import { withoutDeadline } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 import type { Services } from "./services.ts";

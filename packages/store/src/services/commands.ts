@@ -1,14 +1,13 @@
+import { LIMITS, type ServiceSpec } from "@dister/types";
 import {
   CHECK_STATUSES,
   INSTANCE_MODES,
   type InstanceConfig,
   type InstanceName,
-  LIMITS,
   type ModeChange,
   PORT_FAILURES,
   type PortChange,
   type ServiceCommand,
-  type ServiceSpec,
   type StatusChange,
 } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";

@@ -1,5 +1,6 @@
 // The type of each field in the definition of an instance. Ranges and relations between fields are validated before the proposal.
 
+import { LIMITS } from "@dister/types";
 import {
   CHECK_TYPE_NAMES,
   type CheckConfig,
@@ -7,7 +8,6 @@ import {
   type FileSource,
   type FixedCheck,
   type InstanceConfig,
-  LIMITS,
 } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 

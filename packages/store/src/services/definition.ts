@@ -1,9 +1,5 @@
-import {
-  INSTANCE_STATE_FIELDS,
-  type InstanceConfig,
-  type ServiceInstance,
-  type ServiceSettings,
-} from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import { INSTANCE_STATE_FIELDS, type InstanceConfig, type ServiceSettings } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { flag, refine, uint } from "../codec/codec.ts";
 import { type Fields, optional } from "../codec/composite.ts";

@@ -1,8 +1,10 @@
 // The health of an instance. It starts anew when the instance has no results, as after a restore. Otherwise it changes only by the
 // table below, which docs/guides/health-checks.md shows.
 
-import { isInDoubt, NODE_CHECKS_SERVICE, passesOwnChecks, usability, worstStatus } from "@dister/model";
-import type { Health, InstanceConfig, ServiceInstance, ServiceSettings } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { isInDoubt, passesOwnChecks, usability, worstStatus } from "@dister/model/services";
+import type { ServiceInstance } from "@dister/types";
+import type { Health, InstanceConfig, ServiceSettings } from "@dister/types/internal";
 import type { Context } from "./service-edit.ts";
 
 /**

@@ -1,17 +1,15 @@
 import {
   addressKey,
-  checksIdentity,
   isAbsent,
   isInDoubt,
-  isRedacted,
   operatorModeOf,
   ownStatus,
   passesOwnChecks,
   SECRET_CHECK_FIELDS,
-  secretAudience,
   splitSecret,
   worstStatus,
-} from "@dister/model";
+} from "@dister/model/services";
+import type { ServiceInstance } from "@dister/types";
 import {
   type Check,
   type CheckState,
@@ -21,12 +19,12 @@ import {
   type ModeChange,
   type PortChange,
   REDACTED,
-  type ServiceInstance,
   type ServiceSettings,
   type StatusChange,
   type Writers,
 } from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
+import { checksIdentity, isRedacted, secretAudience } from "./check-identity.ts";
 import { afterChecks, afterEvent, initialHealth, withInitialHealth, withNewDeadline } from "./health.ts";
 import type { Context } from "./service-edit.ts";
 

@@ -1,8 +1,9 @@
 // An operator's drain or maintenance outlasts the lease of its instance. The instance stays stored as `expired`, which no list
 // shows, and passes its mode on to the next registration with its id. It is never a last resort at the same time.
 
-import { MODE_KEPT_MS, operatorModeOf } from "@dister/model";
-import type { ServiceInstance, ServiceSettings } from "@dister/types/internal";
+import { MODE_KEPT_MS, operatorModeOf } from "@dister/model/services";
+import type { ServiceInstance } from "@dister/types";
+import type { ServiceSettings } from "@dister/types/internal";
 import { afterEvent } from "./health.ts";
 import type { Context } from "./service-edit.ts";
 

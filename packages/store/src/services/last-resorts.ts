@@ -1,4 +1,5 @@
-import { joinTags, type ServiceInstance } from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import { joinTags } from "@dister/types/internal";
 
 /** The instances of one service that do not pass, although nobody has seen them fail. They are indexed by their tags. */
 export class LastResorts {

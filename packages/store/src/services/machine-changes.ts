@@ -1,14 +1,10 @@
 // Functions that change the record of a machine, and update the machine's instances to match.
 
-import {
-  compareText,
-  isAway,
-  isMachineForgotten,
-  machineChecksResult,
-  NODE_CHECKS_SERVICE,
-  unescapedId,
-} from "@dister/model";
-import type { ChangeEvent, InstanceChange, InstanceName, Lease, Machine } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { NODE_CHECKS_SERVICE, unescapedId } from "@dister/model/consul-catalog";
+import { isAway, isMachineForgotten, machineChecksResult } from "@dister/model/services";
+import type { ChangeEvent, Lease } from "@dister/types";
+import type { InstanceChange, InstanceName, Machine } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
 import { withNewDeadline } from "./health.ts";
 import { machineChecksOf, onItsMachine } from "./on-its-machine.ts";

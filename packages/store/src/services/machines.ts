@@ -1,5 +1,7 @@
-import { compareText, machineKeyOf, machineKeys, SortedList } from "@dister/model";
-import type { InstanceSpec, LeaseId, Machine } from "@dister/types/internal";
+import { compareText, SortedList } from "@dister/model/collections";
+import { machineKeyOf, machineKeys } from "@dister/model/services";
+import type { LeaseId } from "@dister/types";
+import type { InstanceSpec, Machine } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";

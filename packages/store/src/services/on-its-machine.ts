@@ -1,14 +1,9 @@
 // An instance carries what its machine means for it, so that a caller needs to follow only the service.
 
-import {
-  isAbsent,
-  isInDoubt,
-  machineChecksResult,
-  NODE_CHECKS_SERVICE,
-  nodeInstanceId,
-  nodeNameOf,
-} from "@dister/model";
-import type { ServiceInstance, ServiceSettings } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE, nodeInstanceId, nodeNameOf } from "@dister/model/consul-catalog";
+import { isAbsent, isInDoubt, machineChecksResult } from "@dister/model/services";
+import type { ServiceInstance } from "@dister/types";
+import type { ServiceSettings } from "@dister/types/internal";
 import { afterEvent } from "./health.ts";
 import { withAway, withMachineDrain } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";

@@ -1,11 +1,6 @@
-import { isAbsent, isInDoubt } from "@dister/model";
-import {
-  type InstanceSetCommand,
-  LIMITS,
-  type ServiceInstance,
-  type ServiceSettings,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import { isAbsent, isInDoubt } from "@dister/model/services";
+import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
+import type { InstanceSetCommand, ServiceSettings } from "@dister/types/internal";
 import { conflict, Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { afterEvent } from "./health.ts";

@@ -1,7 +1,9 @@
 // An instance that another one has replaced is no last resort, so that a former primary does not return when its successor fails.
 
-import { compareText, isHealthy } from "@dister/model";
-import type { ChangeEvent, InstanceChange, ServiceInstance } from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { isHealthy } from "@dister/model/services";
+import type { ChangeEvent, ServiceInstance } from "@dister/types";
+import type { InstanceChange } from "@dister/types/internal";
 import { changeInstances } from "./apply-services.ts";
 import { afterEvent } from "./health.ts";
 import { withoutReports } from "./instance-changes.ts";

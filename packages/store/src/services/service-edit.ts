@@ -1,4 +1,5 @@
-import type { InstanceChange, ServiceInstance, ServiceRecord } from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import type { InstanceChange, ServiceRecord } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import type { ServicesState } from "./services.ts";
 

@@ -1,13 +1,8 @@
-import { compareText, instanceKey, isInDoubt, nodeNameOf, ServiceState } from "@dister/model";
-import {
-  CHECK_TIMING,
-  type InstanceName,
-  type LeaseId,
-  LIMITS,
-  type ServiceInstance,
-  type ServiceRecord,
-  type Writers,
-} from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { nodeNameOf } from "@dister/model/consul-catalog";
+import { instanceKey, isInDoubt, ServiceState } from "@dister/model/services";
+import { type LeaseId, LIMITS, type ServiceInstance } from "@dister/types";
+import { CHECK_TIMING, type InstanceName, type ServiceRecord, type Writers } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import type { LeaseIds } from "../core/fields.ts";
 import type { LedgerState, Tally } from "../core/ledger.ts";

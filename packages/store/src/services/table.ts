@@ -1,4 +1,5 @@
-import { instanceKey } from "@dister/model";
+import { instanceKey } from "@dister/model/services";
+import { LIMITS, type ServiceInstance } from "@dister/types";
 import {
   CHECK_STATUSES,
   type CheckState,
@@ -6,10 +7,8 @@ import {
   INSTANCE_MODES,
   type INSTANCE_STATE_FIELDS,
   type InstanceName,
-  LIMITS,
   MACHINE_CHECK_RESULTS,
   PORT_FAILURES,
-  type ServiceInstance,
   type ServiceRecord,
   type Writers,
 } from "@dister/types/internal";

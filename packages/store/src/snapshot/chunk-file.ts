@@ -1,6 +1,7 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
-import { invariant, LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { decode, encode } from "../codec/codec.ts";
 import { FILE_MODE, guarded, removeFile } from "../sqlite/database-file.ts";
 import { type ChunkList, SNAPSHOT_META, type SnapshotMeta } from "./chunk-list.ts";

@@ -1,4 +1,5 @@
-import { invariant, type LogPosition, type Membership, type SnapshotContent } from "@dister/types/internal";
+import type { LogPosition, Membership, SnapshotContent } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { type Codec, text, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
 import { MEMBERSHIP, POSITION } from "../core/state-head.ts";

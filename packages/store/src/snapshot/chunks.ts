@@ -1,7 +1,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { DisterError, LIMITS } from "@dister/types/internal";
-import { asBuffer } from "@dister/types/internal/system";
+import { DisterError, LIMITS } from "@dister/types";
+import { asBuffer } from "@dister/types/internal/platform";
 
 //  byte 0              4              8              12
 // +--------------+--------------+--------------+----------------------------+

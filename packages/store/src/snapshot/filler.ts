@@ -1,4 +1,4 @@
-import type { Scheduler } from "@dister/types/internal";
+import type { Scheduler } from "@dister/types";
 import type { StateHead } from "../core/state-head.ts";
 import { restoreRow, type Table } from "../core/table.ts";
 import { writeChanges } from "../sqlite/checkpoint.ts";

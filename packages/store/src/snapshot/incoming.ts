@@ -1,4 +1,4 @@
-import type { Logger } from "@dister/types/internal";
+import type { Logger } from "@dister/types";
 import { encode } from "../codec/codec.ts";
 import { MEMORY_PATH } from "../sqlite/database.ts";
 import { incomingChunksPath, removeFile } from "../sqlite/database-file.ts";

@@ -1,12 +1,12 @@
 import {
-  checkInteger,
   isDisterError,
   type LogPosition,
   type Membership,
   type OutgoingSnapshot,
   type SnapshotContent,
   type SnapshotSource,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { checkInteger } from "@dister/types/internal/arguments";
 import { MEMORY_PATH } from "../sqlite/database.ts";
 import { outgoingPath, removeFile } from "../sqlite/database-file.ts";
 import { ChunkFile } from "./chunk-file.ts";

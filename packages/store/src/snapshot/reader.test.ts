@@ -1,4 +1,5 @@
-import { LIMITS, NO_MEMBERSHIP } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { chunksOf, headerRecord, instanceRow, rowRecord, serviceRow, session } from "../../test/snapshot-records.ts";
 import { KEY_TABLE } from "../keys/table.ts";

@@ -1,4 +1,5 @@
-import { assertNotNewer, type LogId, type LogPosition } from "@dister/types/internal";
+import type { LogId, LogPosition } from "@dister/types";
+import { assertNotNewer } from "@dister/types/internal";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, convert, refine, text, uint } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";

@@ -1,4 +1,5 @@
-import { checkBytes, isDisterError, type SnapshotSink } from "@dister/types/internal";
+import { isDisterError, type SnapshotSink } from "@dister/types";
+import { checkBytes } from "@dister/types/internal/arguments";
 import type { StateHead } from "../core/state-head.ts";
 import { databaseError } from "../sqlite/database-error.ts";
 import { incomingPath } from "../sqlite/database-file.ts";

@@ -1,10 +1,5 @@
-import {
-  type LogPosition,
-  type Membership,
-  NO_MEMBERSHIP,
-  type Scheduler,
-  type SnapshotSource,
-} from "@dister/types/internal";
+import type { LogPosition, Membership, Scheduler, SnapshotSource } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { encode } from "../codec/codec.ts";
 import { membershipJson, type StateHead } from "../core/state-head.ts";
 import type { Table } from "../core/table.ts";

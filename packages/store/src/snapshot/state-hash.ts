@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { checkMethods, type StateMachine } from "@dister/types/internal";
+import type { StateMachine } from "@dister/types";
+import { checkMethods } from "@dister/types/internal/arguments";
 
 /** SHA-256 of the snapshot in hexadecimal. Nodes with the same position must have the same hash. */
 export async function stateHash(machine: Pick<StateMachine, "snapshot">): Promise<string> {

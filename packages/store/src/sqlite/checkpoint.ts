@@ -1,4 +1,4 @@
-import type { Scheduler } from "@dister/types/internal";
+import type { Scheduler } from "@dister/types";
 import { encode } from "../codec/codec.ts";
 import { STATE_HEAD, type StateHead } from "../core/state-head.ts";
 import type { RowChange, Table } from "../core/table.ts";

@@ -1,4 +1,4 @@
-import { DisterError, isDisterError } from "@dister/types/internal";
+import { DisterError, isDisterError } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { damage } from "./row-reader.ts";
 

@@ -1,7 +1,7 @@
 import { access, chmod, open, realpath, rename, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { checkString, diskError } from "@dister/types/internal";
-import { syncDirectory } from "@dister/types/internal/system";
+import { checkString } from "@dister/types/internal/arguments";
+import { diskError, syncDirectory } from "@dister/types/internal/files";
 import { MEMORY_PATH } from "./database.ts";
 
 /** Access for the owner only, because services can have passwords. SQLite uses the same mode for its side files. */

@@ -1,4 +1,4 @@
-import { asBuffer } from "@dister/types/internal/system";
+import { asBuffer } from "@dister/types/internal/platform";
 import type BetterSqlite3 from "better-sqlite3";
 import { loadDriver } from "./driver.ts";
 

@@ -1,5 +1,7 @@
 import { closeSync, openSync, readFileSync, statSync } from "node:fs";
-import { checkString, DisterError, diskError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { checkString } from "@dister/types/internal/arguments";
+import { diskError } from "@dister/types/internal/files";
 import { type Database, MEMORY_PATH, openExclusively } from "./database.ts";
 import { databaseError } from "./database-error.ts";
 import { FILE_MODE } from "./database-file.ts";

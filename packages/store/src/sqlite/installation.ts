@@ -1,5 +1,5 @@
-import { DisterError } from "@dister/types/internal";
-import { assertNodeVersion } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import { assertNodeVersion } from "@dister/types/internal/platform";
 import { MEMORY_PATH } from "./database.ts";
 import { loadDriver, workerFile } from "./driver.ts";
 

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { decode } from "../codec/codec.ts";
 import { STATE_HEAD, type StateHead } from "../core/state-head.ts";
 import { bytesIn, type Table } from "../core/table.ts";

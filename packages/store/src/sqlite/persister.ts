@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import type { RowChange } from "../core/table.ts";
 import { type Database, MEMORY_PATH, openForFilling } from "./database.ts";
 import { createEmptyFile } from "./database-file.ts";

@@ -1,4 +1,5 @@
-import { assertFormat, DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { assertFormat } from "@dister/types/internal";
 import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
 import { DIGEST_TABLE } from "./row-reader.ts";

@@ -1,8 +1,6 @@
+import type { CommandOutcome, KvRecord, LeaseId } from "@dister/types";
 import {
-  type CommandOutcome,
   type Comparison,
-  type KvRecord,
-  type LeaseId,
   type LockOperation,
   NEW_LEASE,
   type TxnCommand,

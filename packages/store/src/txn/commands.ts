@@ -1,4 +1,5 @@
-import { type Comparison, LIMITS, type TxnCommand, type TxnOperation } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import type { Comparison, TxnCommand, TxnOperation } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { assertObject, choice, constant, convert, flag, refine, text, uint, wrongType } from "../codec/codec.ts";
 import { list, optional, struct, union, type Variant } from "../codec/composite.ts";

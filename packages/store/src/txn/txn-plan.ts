@@ -1,4 +1,5 @@
-import { type LeaseId, LIMITS, type LockOperation, NEW_LEASE, type TxnOperation } from "@dister/types/internal";
+import { type LeaseId, LIMITS } from "@dister/types";
+import { type LockOperation, NEW_LEASE, type TxnOperation } from "@dister/types/internal";
 import { type ApplyContext, busy, Rejection } from "../core/command.ts";
 import { Demand, textBytes } from "../core/ledger.ts";
 import { demandKey, type PlannedKey } from "../keys/key-changes.ts";

@@ -1,6 +1,6 @@
-import { bytesText, durationText } from "@dister/model";
-import type { Clock } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
+import { bytesText, durationText } from "@dister/model/text";
+import type { Clock } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import { type Incident, isResourceExhaustion } from "./blame.ts";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
 import type { ProcessState } from "./process-report.ts";

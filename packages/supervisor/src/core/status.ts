@@ -1,6 +1,6 @@
 // Derives from the processes what a supervisor tells its owner.
 
-import { RELEASE_VARIABLE } from "@dister/model";
+import { RELEASE_VARIABLE } from "@dister/model/environment";
 import { type Child, detectionMsOf } from "./child.ts";
 import type { Layout } from "./layout.ts";
 import type { ProcessReport, StartHint } from "./process-report.ts";

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import { endsProcess, type Incident } from "./blame.ts";
 import { Child, type ChildParts } from "./child.ts";
 import { Fetches } from "./fetches.ts";

@@ -1,8 +1,8 @@
 // Describes how a process has ended.
 
 import { constants } from "node:os";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Exit } from "../core/launcher.ts";
 import { codeOfSignal, type ProcessTree } from "./process-tree.ts";
 

@@ -4,7 +4,7 @@ import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { SocketAddress } from "node:net";
 import { endianness } from "node:os";
-import { writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { isResourceExhaustion } from "../core/blame.ts";
 
 export interface Listener {

@@ -3,7 +3,8 @@
 
 import { unescape as decodePercents } from "node:querystring";
 import { inspect } from "node:util";
-import { groupsOf, RELEASE_VARIABLE, type Variables } from "@dister/model";
+import { groupsOf } from "@dister/model/collections";
+import { RELEASE_VARIABLE, type Variables } from "@dister/model/environment";
 import { OUTPUT_LIMITS } from "../core/process-report.ts";
 
 /**

@@ -2,7 +2,7 @@
 
 import type { Readable } from "node:stream";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
-import type { Variables } from "@dister/model";
+import type { Variables } from "@dister/model/environment";
 import { OUTPUT_LIMITS } from "../core/process-report.ts";
 import { maskedLines, SEARCHED_CHARS_MAX } from "./masking.ts";
 import type { ProcessTree } from "./process-tree.ts";

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 
 /**
  * The ports for processes. They lie below the range that the system assigns, so that no other socket gets one by chance while a

@@ -6,7 +6,7 @@ import { Socket } from "node:net";
 import { constants, devNull } from "node:os";
 import type { Readable } from "node:stream";
 import { isatty } from "node:tty";
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 import { type OutputPipe, openOutputPipes } from "./output-pipes.ts";
 import { type Guard, startGuard } from "./tree-guard.ts";
 import { TREE_VARIABLE, TreeProcesses } from "./tree-processes.ts";

@@ -9,8 +9,8 @@ import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { COMMIT_VARIABLE } from "@dister/model";
-import { syncDirectory } from "@dister/types/internal/system";
+import { COMMIT_VARIABLE } from "@dister/model/deploys";
+import { syncDirectory } from "@dister/types/internal/files";
 import { type ProcessSpec, usesCommit } from "../core/program.ts";
 import { removeDirectory } from "./directory-removal.ts";
 

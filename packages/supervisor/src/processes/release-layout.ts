@@ -1,16 +1,9 @@
 // Turns the `cwd` of a version into the paths of this machine.
 
 import { dirname, relative, resolve } from "node:path";
-import {
-  CURRENT_LINK,
-  isSealed,
-  RELEASE_VARIABLE,
-  releaseDirectoryName,
-  releasePart,
-  releaseProblem,
-  SHARED_DIRECTORY,
-} from "@dister/model";
-import { assertPrivatePath } from "@dister/types/internal/system";
+import { CURRENT_LINK, releasePart, releaseProblem, SHARED_DIRECTORY } from "@dister/model/deploys";
+import { isSealed, RELEASE_VARIABLE } from "@dister/model/environment";
+import { assertPrivatePath } from "@dister/types/internal/files";
 import type { ProcessSpec } from "../core/program.ts";
 import type { TreeOptions } from "./process-tree.ts";
 import { ReleaseDirectory } from "./release-directory.ts";
@@ -75,4 +68,9 @@ function expand(path: string, { program: { cwd }, variables }: ProcessSpec, base
     throw new Error(`the directory ${cwd} does not lie below ${directory}. Change cwd, or this machine's --base-dir`);
   }
   return absolute;
+}
+
+/** Returns what `$RELEASE` stands for in a path. A slash becomes a tilde, which no release and no Git tag contains. */
+function releaseDirectoryName(release: string): string {
+  return release.replaceAll("/", "~");
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, opendirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { shellQuoted } from "@dister/model";
+import { shellQuoted } from "@dister/model/text";
 import type { ProcessSpec } from "../core/program.ts";
 import { maskedLines } from "./masking.ts";
 import { ignoreMissing, writeDurably } from "./release-directory.ts";

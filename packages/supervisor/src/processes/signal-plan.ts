@@ -2,7 +2,7 @@
 
 import { constants } from "node:os";
 import { basename } from "node:path";
-import { groupsOf } from "@dister/model";
+import { groupsOf } from "@dister/model/collections";
 import { type ProcessStat, readProcessFile, targetOf } from "./process-table.ts";
 
 /** A process, with all that decides whether it gets a signal. */

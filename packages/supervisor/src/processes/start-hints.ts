@@ -1,6 +1,6 @@
 // Finds out why a starting process does not pass its check, so that nobody has to wait for the start timeout to learn it.
 
-import { systemClock } from "@dister/types/internal/system";
+import { systemClock } from "@dister/types/system";
 import type { CheckResult } from "../core/launcher.ts";
 import type { StartHint } from "../core/process-report.ts";
 import { ALIVE_PATH, type Program } from "../core/program.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
-import type { Variables } from "@dister/model";
+import type { Variables } from "@dister/model/environment";
 import { Child, hasProc, reservePort, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { launcherOf, NEVER, specOf, temporaryDirectory } from "../../test/launching.ts";

@@ -2,10 +2,13 @@
 
 import { realpathSync, statSync } from "node:fs";
 import { httpProbe, type ProbeResult, tcpProbe } from "@dister/health";
-import { durationText, isSealed, RELEASE_VARIABLE } from "@dister/model";
 import { RUN_VARIABLE } from "@dister/model/deploys";
-import { sleep, writtenAddress } from "@dister/types/internal";
-import { pathProblem, systemClock } from "@dister/types/internal/system";
+import { isSealed, RELEASE_VARIABLE } from "@dister/model/environment";
+import { durationText } from "@dister/model/text";
+import { writtenAddress } from "@dister/types/internal/addresses";
+import { pathProblem } from "@dister/types/internal/files";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { isResourceExhaustion } from "../core/blame.ts";
 import type { FetchOutput } from "../core/fetch-output.ts";
 import type {

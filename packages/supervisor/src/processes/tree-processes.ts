@@ -1,4 +1,4 @@
-import { groupsOf } from "@dister/model";
+import { groupsOf } from "@dister/model/collections";
 import {
   descriptorsOf,
   effectiveUser,

@@ -1,6 +1,6 @@
 /** The side of the HTTP proxy that faces a caller: it reads the requests of one connection, and serves them one after another. */
 import type { Socket } from "node:net";
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { ConnectionRecord, Phase } from "./capacity.ts";
 import { type Caller, Exchange, type ExchangeContext } from "./exchange.ts";
 import { ownReplyText, requestText } from "./headers.ts";

@@ -1,5 +1,5 @@
 /** Bounds the connections of a proxy, their memory, and their idle time. It knows no socket. See docs/internals/proxy.md. */
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 
 export interface CapacityOptions {
   /** Returns the present limits. It is called for each new connection, and once a second. */

@@ -1,5 +1,5 @@
 /** Holds the idle connections to the processes that have the setting `keepalive`. See docs/internals/proxy.md. */
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { ProgramSocket } from "./sockets.ts";
 
 /** The longest time for which a connection stays idle. Programs wait longer before they close it: gunicorn 2 s, and Node.js 5 s. */

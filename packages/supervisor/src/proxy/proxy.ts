@@ -1,7 +1,7 @@
 /** The local proxy of `dister run`. It holds the port of an instance while its processes come and go. See docs/internals/proxy.md. */
 import type { Socket } from "node:net";
-import type { Clock } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import type { Clock } from "@dister/types";
+import { systemClock, systemRng } from "@dister/types/system";
 import type { Counting, Observed, Pair, Routing, Traffic } from "../core/traffic.ts";
 import { cookieName } from "../routes/cookie.ts";
 import type { SavedTable } from "../routes/route-table.ts";

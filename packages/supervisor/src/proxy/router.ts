@@ -1,5 +1,5 @@
 /** Decides which process gets a request. It knows no socket, so both protocols and the simulator use it. */
-import type { Clock, Rng, Timer } from "@dister/types/internal";
+import type { Clock, Rng, Timer } from "@dister/types";
 import type { TrafficReport } from "../core/counts.ts";
 import type { Counting, Observed, Pair, Routing, Traffic } from "../core/traffic.ts";
 import { type Observation, Observer } from "../routes/observer.ts";

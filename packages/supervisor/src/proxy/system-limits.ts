@@ -1,6 +1,6 @@
 /** Reads the limits of Linux that the proxy must stay within. Other systems have only the fixed limits. */
 import { readFileSync } from "node:fs";
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 import { isResourceExhaustion } from "../core/blame.ts";
 import { CAPACITY, type CapacityOptions, capacityFor } from "./capacity.ts";
 

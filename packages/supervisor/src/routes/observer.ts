@@ -1,6 +1,6 @@
 // Turns what happens to requests into the counts of the table of routes. It has no clock and no socket.
 
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 import { ALL_ROUTES, type JudgedCounts, type Symptom, type TrafficReport, type Unit } from "../core/counts.ts";
 import type { Pair, Side } from "../core/traffic.ts";
 import type { Vote } from "./counter.ts";

@@ -1,6 +1,6 @@
 // Chooses the version for each request while two versions run. docs/internals/judging.md has these rules as a table.
 
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 import type { Pair, Side } from "../core/traffic.ts";
 import { cookieText, sideOf } from "./cookie.ts";
 import type { Visit } from "./visit.ts";

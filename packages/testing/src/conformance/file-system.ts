@@ -1,4 +1,4 @@
-import { type FileSystem, isDisterError } from "@dister/types/internal";
+import { type FileSystem, isDisterError } from "@dister/types";
 import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /** A file system and an empty directory in it. */

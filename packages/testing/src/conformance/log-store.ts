@@ -1,11 +1,4 @@
-import {
-  ENTRY_KIND,
-  type ErrorCode,
-  isDisterError,
-  LIMITS,
-  type LogEntry,
-  type LogStore,
-} from "@dister/types/internal";
+import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type LogEntry, type LogStore } from "@dister/types";
 import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /**

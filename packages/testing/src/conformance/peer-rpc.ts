@@ -6,7 +6,7 @@ import {
   type NodeId,
   type NodeInfo,
   type PeerRpc,
-} from "@dister/types/internal";
+} from "@dister/types";
 import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
 import type { TransportLab, TransportNode } from "./transport.ts";
 

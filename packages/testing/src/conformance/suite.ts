@@ -1,4 +1,4 @@
-import { type ErrorCode, isDisterError } from "@dister/types/internal";
+import { type ErrorCode, isDisterError } from "@dister/types";
 
 /** The `test` function of a test runner, such as Vitest, node:test, or Jest. */
 export type Check = (name: string, run: () => Promise<void>) => void;

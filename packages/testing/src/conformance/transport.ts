@@ -4,7 +4,6 @@ import {
   isDisterError,
   LIMITS,
   type LogEntry,
-  messagePort,
   type NodeId,
   type PeerAddress,
   type RaftMessage,
@@ -12,7 +11,8 @@ import {
   type SnapshotReply,
   type Transport,
   type TransportReceiver,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { messagePort } from "@dister/types/internal";
 import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /** A node in a test. */

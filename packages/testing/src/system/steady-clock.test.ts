@@ -1,4 +1,4 @@
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SteadyClock } from "./steady-clock.ts";
 

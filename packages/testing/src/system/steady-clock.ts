@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { setInterval } from "node:timers";
-import type { Clock, Timer } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import type { Clock, Timer } from "@dister/types";
+import { systemClock } from "@dister/types/system";
 
 /** Interval between samples of the time. */
 const SAMPLE_MS = 10;

@@ -73,13 +73,3 @@ export interface ObservedAddress {
   /** True if the node has a configured address, which is its `ip`; false if its `ip` is the observed address. */
   readonly named: boolean;
 }
-
-/** Returns the name of a node's role for display: `server`, `client`, or `monitor`. */
-export function roleName(role: Role): RoleName {
-  return (["server", "client", "monitor"] as const)[role];
-}
-
-/** Returns the name of a Raft role for display: `follower`, `candidate`, or `leader`. */
-export function raftRoleName(role: RaftRole): keyof typeof RAFT_ROLE {
-  return (["follower", "candidate", "leader"] as const)[role];
-}

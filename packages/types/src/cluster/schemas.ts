@@ -2,7 +2,6 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { count } from "../schema/reply.ts";
-import { type Membership, parseMembership } from "./membership.ts";
 import { RAFT_ROLE, ROLE, STATUS } from "./node-info.ts";
 
 /*
@@ -37,22 +36,6 @@ export const NodeInfoSchema = z
     boot: hexId.describe("Changes with each start of the process."),
   })
   .meta({ id: "NodeInfo" });
-
-/** All nodes known to a peer, including itself. */
-export const NodeInfosSchema = z.array(NodeInfoSchema).max(10_000);
-
-/** A membership, validated like one from the log. */
-const MembershipSchema = z.unknown().transform((value, context): Membership => {
-  try {
-    return parseMembership(value);
-  } catch (error) {
-    context.addIssue({ code: "custom", message: (error as Error).message });
-    return z.NEVER;
-  }
-});
-
-/** A proposal to bootstrap a cluster. */
-export const BootstrapProposalSchema = z.object({ clusterId: hexId, membership: MembershipSchema });
 
 /** Names, ids, or addresses of nodes. */
 export const NamesSchema = z.array(z.string().min(1).max(255)).min(1).max(1_000);

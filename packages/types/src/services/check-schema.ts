@@ -1,10 +1,10 @@
 import * as z from "zod";
+import { HOST_NAME, parseUrl, urlAddress } from "../addresses/host-and-port.ts";
 import { LIMITS } from "../base/limits.ts";
 import { CHECK_TYPE_NAMES } from "./check-types.ts";
 import { boolean, hostName, idText, integer, port, text } from "./field-schemas.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./http-check.ts";
 import { HTTP_CHECK_FIELDS } from "./http-check-schema.ts";
-import { HOST_NAME, parseUrl, urlAddress } from "./instance-id.ts";
 
 /**
  * A schema for text that a check sends to its target. It refuses control characters, because a line break could inject another

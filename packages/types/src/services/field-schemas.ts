@@ -1,9 +1,9 @@
 // The schemas that the fields of services, instances, and checks share.
 
 import * as z from "zod";
+import { HOST_NAME } from "../addresses/host-and-port.ts";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
-import { HOST_NAME } from "./instance-id.ts";
 
 /** Returns a schema for an integer in a range. @param what - its meaning in an error, such as `a port`. */
 export function integer(what: string, min: number, max: number): z.ZodInt {

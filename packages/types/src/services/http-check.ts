@@ -1,4 +1,4 @@
-import { parseUrl } from "./instance-id.ts";
+import { parseUrl } from "../addresses/host-and-port.ts";
 
 /** Headers that belong to the connection or to the body length; a check sets them itself. */
 const REFUSED_HEADERS = new Set(

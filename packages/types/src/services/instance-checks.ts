@@ -1,5 +1,5 @@
+import { writtenAddress } from "../addresses/host-and-port.ts";
 import type { CheckConfig } from "./check-schema.ts";
-import { writtenAddress } from "./instance-id.ts";
 
 /** The timing of a check that does not set its own. */
 export const CHECK_TIMING = Object.freeze({ intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 });

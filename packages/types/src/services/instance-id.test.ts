@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { urlAddress } from "../addresses/host-and-port.ts";
 import { LIMITS } from "../base/limits.ts";
-import { instanceIds, urlAddress } from "./instance-id.ts";
+import { instanceIds } from "./instance-id.ts";
 import { ServiceSpecSchema } from "./service-schema.ts";
 
 const read = (instances: object[]) => ServiceSpecSchema.safeParse({ name: "s", instances });

@@ -1,8 +1,8 @@
+import { urlAddress } from "../addresses/host-and-port.ts";
+import { isOwnMachine } from "../addresses/own-machine.ts";
 import { leaseNeeds, type Permission } from "../base/permission.ts";
 import { isSafeMethod } from "./http-check.ts";
 import { checksOf } from "./instance-checks.ts";
-import { urlAddress } from "./instance-id.ts";
-import { isOwnMachine } from "./own-machine.ts";
 import type { InstanceConfig, ServiceSpec } from "./service-schema.ts";
 
 const IP_ADDRESS = /^\d+(?:\.\d+){3}$|:/;

@@ -1,6 +1,6 @@
 import type { z } from "zod";
+import { writtenAddress } from "../addresses/host-and-port.ts";
 import { FIELD_CHARS_MAX, parseOrThrow, shortened, shown, valueAt } from "../schema/problem.ts";
-import { writtenAddress } from "./instance-id.ts";
 
 /**
  * Like {@link parseOrThrow}, for a body with services: errors also name the service and the instance, for example

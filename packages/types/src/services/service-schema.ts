@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isOwnMachine } from "../addresses/own-machine.ts";
 import { LIMITS } from "../base/limits.ts";
 import { isCheckUrl, pointToChecks } from "./check-schema.ts";
 import { CHECK_TYPE_NAMES, CHECK_TYPES } from "./check-types.ts";
@@ -6,7 +7,6 @@ import { boolean, forgetTime, integer, text } from "./field-schemas.ts";
 import { type Check, checksOf } from "./instance-checks.ts";
 import { instanceIds, SERVICE_NAME } from "./instance-id.ts";
 import { type InstanceSpec, InstanceSpecSchema } from "./instance-schema.ts";
-import { isOwnMachine } from "./own-machine.ts";
 import { hasSettings } from "./service-settings.ts";
 
 type Reject = (path: (string | number)[], expected: string) => void;

@@ -1,4 +1,4 @@
-import { DisterError, isDisterError } from "@dister/types/internal";
+import { DisterError, isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { decodeCall, decodeFailure, encodeCall, encodeFailureFrame } from "./call-codec.ts";
 import { FrameDecoder } from "./frame-decoder.ts";

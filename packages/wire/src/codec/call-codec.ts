@@ -1,11 +1,5 @@
-import {
-  DisterError,
-  ERRORS,
-  type ErrorCode,
-  type ErrorDetails,
-  invalidArgument,
-  isDisterError,
-} from "@dister/types/internal";
+import { DisterError, ERRORS, type ErrorCode, type ErrorDetails, isDisterError } from "@dister/types";
+import { invalidArgument } from "@dister/types/internal/arguments";
 import { allocateFrame, encodeFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
 

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { hasProc, sampleSize } from "@dister/testing/internal";
-import { type DisterError, isDisterError, LIMITS } from "@dister/types/internal";
+import { type DisterError, isDisterError, LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeFrame, FRAME_KIND, type Frame, type FrameHead } from "./frame.ts";

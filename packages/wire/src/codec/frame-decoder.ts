@@ -1,12 +1,6 @@
-import {
-  checkBytes,
-  checkFields,
-  checkInteger,
-  type DisterError,
-  invariant,
-  isDisterError,
-  LIMITS,
-} from "@dister/types/internal";
+import { type DisterError, isDisterError, LIMITS } from "@dister/types";
+import { invariant } from "@dister/types/internal";
+import { checkBytes, checkFields, checkInteger } from "@dister/types/internal/arguments";
 import {
   badFrame,
   CRC_OFFSET,

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { checkBytes, checkInteger, checkObject, DisterError, LIMITS } from "@dister/types/internal";
+import { DisterError, LIMITS } from "@dister/types";
+import { checkBytes, checkInteger, checkObject } from "@dister/types/internal/arguments";
 
 /*
  * Layout of a frame. Each row has 32 bits, most significant bit first; numbers are big-endian.

@@ -1,4 +1,5 @@
-import { checkBytes, LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { checkBytes } from "@dister/types/internal/arguments";
 import { badMessage } from "./message-writer.ts";
 
 const U32_SIZE = 0x1_0000_0000;

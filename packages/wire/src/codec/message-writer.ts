@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
 
 const U32_SIZE = 0x1_0000_0000;
 

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import { isDisterError, type Msg, type NodeInfo } from "@dister/types/internal";
+import { isDisterError, type Msg, type NodeInfo } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeMsg, encodeMsg } from "./msg-codec.ts";

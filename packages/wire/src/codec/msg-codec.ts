@@ -1,4 +1,5 @@
-import { checkBytes, checkFields, checkInteger, type Msg, type NodeInfo, type Optional } from "@dister/types/internal";
+import type { Msg, NodeInfo, Optional } from "@dister/types";
+import { checkBytes, checkFields, checkInteger } from "@dister/types/internal/arguments";
 import { MessageReader } from "./message-reader.ts";
 import { MessageWriter } from "./message-writer.ts";
 import { completeNodeInfo, packNodeInfo, readNodeInfo, writeNodeInfo } from "./node-info-codec.ts";

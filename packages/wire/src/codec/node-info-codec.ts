@@ -1,7 +1,4 @@
 import {
-  checkNodeInfo,
-  checkObject,
-  invalidArgument,
   type NodeInfo,
   type Optional,
   RAFT_ROLE,
@@ -10,8 +7,8 @@ import {
   type Role,
   STATUS,
   type Status,
-  withDefaults,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { checkNodeInfo, checkObject, invalidArgument, withDefaults } from "@dister/types/internal/arguments";
 import type { MessageReader } from "./message-reader.ts";
 import { badMessage, type MessageWriter } from "./message-writer.ts";
 

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { commonVersion, decodePreface, encodePreface, type Preface, Secret, type Transcript } from "./preface.ts";
 

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import { isDisterError, LIMITS, type RaftMessage } from "@dister/types/internal";
+import { isDisterError, LIMITS, type RaftMessage } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeRaftMessage, encodeRaftFrame, encodeRaftMessage, raftMessageBytes } from "./raft-codec.ts";

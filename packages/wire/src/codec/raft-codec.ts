@@ -1,13 +1,5 @@
-import {
-  type AppendRequest,
-  type EntryKind,
-  LIMITS,
-  LOG_ID_RANDOM_SIZE,
-  type LogEntry,
-  type LogPosition,
-  type RaftMessage,
-  type RaftMessageType,
-} from "@dister/types/internal";
+import { type EntryKind, LIMITS, type LogEntry, type LogPosition, type RaftMessage } from "@dister/types";
+import { type AppendRequest, LOG_ID_RANDOM_SIZE, type RaftMessageType } from "@dister/types/internal";
 import { allocateFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { MessageReader } from "./message-reader.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";

@@ -1,18 +1,15 @@
 // Checks a Raft message before it is encoded. Every message passes here, so nothing is allocated while the message is right.
+
+import { ENTRY_KIND, type LogPosition, type RaftMessage } from "@dister/types";
+import { type AppendRequest, LOG_ID_RANDOM_SIZE, type RaftMessageType } from "@dister/types/internal";
 import {
-  type AppendRequest,
   checkArray,
   checkBoolean,
   checkBytes,
   checkInteger,
   checkObject,
   checkOneOf,
-  ENTRY_KIND,
-  LOG_ID_RANDOM_SIZE,
-  type LogPosition,
-  type RaftMessage,
-  type RaftMessageType,
-} from "@dister/types/internal";
+} from "@dister/types/internal/arguments";
 
 type Check = (field: string, value: unknown) => void;
 type Fields<Type> = Exclude<keyof Extract<RaftMessage, { type: Type }>, "type" | "term">;

@@ -1,4 +1,4 @@
-import { isDisterError, type SnapshotOffer } from "@dister/types/internal";
+import { isDisterError, type SnapshotOffer } from "@dister/types";
 import { expect, test } from "vitest";
 import {
   decodeSnapshotEnd,

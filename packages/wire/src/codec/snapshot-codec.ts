@@ -1,18 +1,6 @@
-import {
-  accepts,
-  checkBoolean,
-  checkInteger,
-  checkObject,
-  decodeMembership,
-  encodeMembership,
-  invalidArgument,
-  LIMITS,
-  type Membership,
-  parseMembership,
-  type SnapshotContent,
-  type SnapshotOffer,
-  type SnapshotReply,
-} from "@dister/types/internal";
+import { LIMITS, type Membership, type SnapshotContent, type SnapshotOffer, type SnapshotReply } from "@dister/types";
+import { decodeMembership, encodeMembership, parseMembership } from "@dister/types/internal";
+import { accepts, checkBoolean, checkInteger, checkObject, invalidArgument } from "@dister/types/internal/arguments";
 import { MessageReader } from "./message-reader.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
 import { checkPosition } from "./raft-message-check.ts";

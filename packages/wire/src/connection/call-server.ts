@@ -1,13 +1,7 @@
 import { setMaxListeners } from "node:events";
-import {
-  DisterError,
-  invalidArgument,
-  isDisterError,
-  LIMITS,
-  type Logger,
-  type NodeInfo,
-} from "@dister/types/internal";
-import { asBuffer } from "@dister/types/internal/system";
+import { DisterError, isDisterError, LIMITS, type Logger, type NodeInfo } from "@dister/types";
+import { invalidArgument } from "@dister/types/internal/arguments";
+import { asBuffer } from "@dister/types/internal/platform";
 import { decodeCall, encodeFailureFrame } from "../codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";

@@ -1,5 +1,5 @@
-import { type Clock, DisterError, LIMITS, type NodeId, type Timer } from "@dister/types/internal";
-import { asBuffer } from "@dister/types/internal/system";
+import { type Clock, DisterError, LIMITS, type NodeId, type Timer } from "@dister/types";
+import { asBuffer } from "@dister/types/internal/platform";
 import { decodeFailure, encodeCall } from "../codec/call-codec.ts";
 import { CORRELATION_MAX, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";

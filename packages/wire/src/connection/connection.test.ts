@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterEach, expect, test, vi } from "vitest";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { Connection } from "./connection.ts";

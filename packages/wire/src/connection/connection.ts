@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
-import { DisterError, invariant, isDisterError, LIMITS } from "@dister/types/internal";
+import { DisterError, isDisterError, LIMITS } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import type { Frame } from "../codec/frame.ts";
 import { FrameDecoder } from "../codec/frame-decoder.ts";
 import { certificateNamesOf, channelOf } from "../tls/peer-tls.ts";

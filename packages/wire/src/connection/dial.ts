@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { DisterError, LIMITS, type NodeId, ROLE } from "@dister/types/internal";
+import { DisterError, LIMITS, type NodeId, ROLE } from "@dister/types";
 import type { Purpose } from "../codec/preface.ts";
 import { connectTls } from "../tls/peer-tls.ts";
 import { Connection } from "./connection.ts";

@@ -2,18 +2,18 @@ import {
   type Clock,
   DisterError,
   isDisterError,
-  isHexId,
   LIMITS,
   type Logger,
-  MSG_HEAD,
   type NodeId,
   type NodeInfo,
   type ObservedAddress,
   type Rng,
   ROLE,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { isHexId } from "@dister/types/internal";
 import { encodeFrame, FRAME_KIND, type FrameKind } from "../codec/frame.ts";
 import { decodeMsg, encodeMsg } from "../codec/msg-codec.ts";
+import { MSG_HEAD } from "../codec/msg-head.ts";
 import {
   type Credential,
   commonVersion,

@@ -1,20 +1,18 @@
 import { connect, Socket } from "node:net";
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
+import { type Clock, DisterError, LIMITS, type Msg } from "@dister/types";
 import {
   accepts,
-  type Clock,
   CONTRACT_CHECKS,
   checkBoolean,
   checkPort,
   checkString,
-  DisterError,
   invalidArgument,
-  LIMITS,
-  type Msg,
   TIMER_MS_MAX,
-} from "@dister/types/internal";
-import { asBuffer, systemClock } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
+import { asBuffer } from "@dister/types/internal/platform";
+import { systemClock } from "@dister/types/system";
 import { badFrame, encodeFrame, FRAME_FLAG, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { FrameDecoder } from "../codec/frame-decoder.ts";
 import { decodeMsg, encodeMsg, type OutgoingMsg } from "../codec/msg-codec.ts";

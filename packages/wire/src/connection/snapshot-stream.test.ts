@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import { systemClock } from "@dister/types/internal/system";
+import { systemClock } from "@dister/types/system";
 import { expect, test, vi } from "vitest";
 import { FRAME_KIND } from "../codec/frame.ts";
 import { encodeSnapshotFrom } from "../codec/snapshot-codec.ts";

@@ -3,17 +3,15 @@ import { crc32 } from "node:zlib";
 import {
   type ChunksFrom,
   type Clock,
-  checkBytes,
-  checkInteger,
   DisterError,
-  invalidArgument,
   LIMITS,
   type NodeId,
   type SnapshotOffer,
   type SnapshotReply,
   type Timer,
   type TransportReceiver,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { checkBytes, checkInteger, invalidArgument } from "@dister/types/internal/arguments";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
 import {

@@ -1,4 +1,4 @@
-import { LIMITS, type Logger } from "@dister/types/internal";
+import { LIMITS, type Logger } from "@dister/types";
 import type { Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 import { sourceOf } from "./admission.ts";

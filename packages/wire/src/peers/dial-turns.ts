@@ -1,4 +1,5 @@
-import { type Clock, sleep } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import type { Dialing } from "../connection/dial.ts";
 
 /** The next dial begins after this many milliseconds if the host has not answered, or if its server has not ended the handshake. */

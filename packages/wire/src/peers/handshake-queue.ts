@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { type Clock, LIMITS, type Timer } from "@dister/types/internal";
+import { type Clock, LIMITS, type Timer } from "@dister/types";
 import { Admission, sourceOf } from "./admission.ts";
 
 /** How many handshakes run at a time. One that takes longer than `SLOT_MS` waits for its peer, and no longer counts. */

@@ -1,4 +1,5 @@
-import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/types/internal";
+import type { DisterError, NodeId, Timer } from "@dister/types";
+import { untilTick } from "@dister/types/internal/timers";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 import { type Dialing, type DialTarget, dial } from "../connection/dial.ts";

@@ -1,5 +1,6 @@
 import { type AddressInfo, createServer, isIP, type Server, type Socket } from "node:net";
-import { DisterError, isDisterError, isLoopback, LIMITS, ROLE } from "@dister/types/internal";
+import { DisterError, isDisterError, LIMITS, ROLE } from "@dister/types";
+import { isLoopback } from "@dister/types/internal/addresses";
 import type { Purpose } from "../codec/preface.ts";
 import { Connection } from "../connection/connection.ts";
 import {

@@ -1,4 +1,4 @@
-import { type NodeId, ROLE } from "@dister/types/internal";
+import { type NodeId, ROLE } from "@dister/types";
 import { FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
 import { Calls } from "../connection/calls.ts";

@@ -1,7 +1,20 @@
 // The argument of `TcpPeers.listen`, with its checks and defaults.
+
+import {
+  type Clock,
+  DisterError,
+  LIMITS,
+  type Logger,
+  type NodeInfo,
+  type ObservedAddress,
+  type Optional,
+  type Ports,
+  type Rng,
+} from "@dister/types";
+import { drawHexId } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 import {
   accepts,
-  type Clock,
   CONTRACT_CHECKS,
   checkBoolean,
   checkFields,
@@ -12,20 +25,11 @@ import {
   checkPort,
   checkPorts,
   checkString,
-  DisterError,
-  drawHexId,
+  guardedLogger,
   invalidArgument,
-  isLoopback,
-  LIMITS,
-  type Logger,
-  type NodeInfo,
-  type ObservedAddress,
-  type Optional,
-  type Ports,
-  type Rng,
   withDefaults,
-} from "@dister/types/internal";
-import { guardedLogger, systemClock, systemRng } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
+import { systemClock, systemRng } from "@dister/types/system";
 import { completeNodeInfo } from "../codec/node-info-codec.ts";
 import { Secret } from "../codec/preface.ts";
 import type { HandshakeSide } from "../connection/handshake.ts";

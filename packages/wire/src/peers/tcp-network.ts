@@ -1,4 +1,5 @@
-import { accepts, DisterError, isDisterError, type ReplicaNetwork } from "@dister/types/internal";
+import { DisterError, isDisterError, type ReplicaNetwork } from "@dister/types";
+import { accepts } from "@dister/types/internal/arguments";
 import { NETWORK_CHECKS, type TcpPeersOptions } from "./peers-config.ts";
 import { TcpPeers } from "./tcp-peers.ts";
 

@@ -8,8 +8,8 @@ import {
   type NodeId,
   type RaftMessage,
   type TransportReceiver,
-} from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+} from "@dister/types";
+import { systemClock, systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
 import { A, B, infoOf, Lines, open } from "../../test/lab.ts";
 import { decodeFailure, encodeCall } from "../codec/call-codec.ts";

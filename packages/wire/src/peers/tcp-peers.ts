@@ -1,18 +1,8 @@
 import {
   type ChunksFrom,
-  checkArray,
-  checkBytes,
-  checkFunction,
-  checkHexId,
-  checkMethods,
-  checkNumber,
-  checkObject,
-  checkPort,
-  checkString,
   DisterError,
   isDisterError,
   LIMITS,
-  messagePort,
   type NodeId,
   type NodeInfo,
   type ObservedAddress,
@@ -22,10 +12,22 @@ import {
   ROLE,
   type SnapshotOffer,
   type SnapshotReply,
-  TIMER_MS_MAX,
   type Transport,
   type TransportReceiver,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { messagePort } from "@dister/types/internal";
+import {
+  checkArray,
+  checkBytes,
+  checkFunction,
+  checkHexId,
+  checkMethods,
+  checkNumber,
+  checkObject,
+  checkPort,
+  checkString,
+  TIMER_MS_MAX,
+} from "@dister/types/internal/arguments";
 import { checkMethod } from "../codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { authority, certificate, nodePem } from "../../test/certificates.ts";
 import { TlsCredentials, type TlsPem } from "./tls-credentials.ts";

@@ -1,7 +1,9 @@
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import { accepts, checkBoolean, checkNumber, checkString, DisterError, groupUri } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import { groupUri } from "@dister/types/internal";
+import { accepts, checkBoolean, checkNumber, checkString } from "@dister/types/internal/arguments";
+import { systemClock } from "@dister/types/system";
 import { type ChainEnd, chainEndOf } from "./chain.ts";
 import { groupProblem, isClientCertificate } from "./peer-certificate.ts";
 

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { memoryMibOf } from "../systems.ts";
 import { DISTERD, lossCount, resolverAt, SERVER_COUNT, startDister } from "./cluster.ts";
 

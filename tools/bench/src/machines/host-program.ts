@@ -4,10 +4,11 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { readdirSync } from "node:fs";
 import { Server, Socket } from "node:net";
 import { setPriority } from "node:os";
+import { ServicesCopy } from "../../../../packages/server/src/client-node/copies.ts";
+import { SlownessMonitor } from "../../../../packages/server/src/metrics/slowness-monitor.ts";
 import { joinMachine } from "./join.ts";
 import { type Change, currentMachine, Machine } from "./machine.ts";
 import { MARKER, type MachinePlan } from "./plan.ts";
-import { loadSources } from "./sources.ts";
 import { startStandIn } from "./stand-in.ts";
 import { startDaemon, startWholeNode } from "./whole-node.ts";
 
@@ -26,7 +27,6 @@ const STARTS = { "stand-in": startStandIn, whole: startWholeNode, daemon: startD
 
 process.on("disconnect", () => process.exit());
 const [root, kind] = process.argv.slice(2) as [string, NodeKind];
-const sources = await loadSources(root);
 const machines: Machine[] = [];
 /** The machines for which the last command is still waiting. */
 let waiting = new Set<Machine>();
@@ -34,14 +34,14 @@ let arrivals: Promise<number[]> = Promise.resolve([]);
 
 const commands = {
   async join(plan: MachinePlan, joinToken: string): Promise<void> {
-    await currentMachine.run(new Machine(plan), () => joinMachine(sources, plan, joinToken));
+    await currentMachine.run(new Machine(plan), () => joinMachine(plan, joinToken));
   },
   /** Boots machines at once, and returns the process ids of their nodes. */
   boot(plans: readonly MachinePlan[], isFirst: boolean): Promise<(number | undefined)[]> {
     const booting = plans.map((plan) => new Machine(plan));
     machines.push(...booting);
     return onEach(booting, async (machine) => {
-      await machine.boot(await STARTS[kind](sources, machine.plan, root), isFirst);
+      await machine.boot(await STARTS[kind](machine.plan, root), isFirst);
       return machine.pid;
     });
   },
@@ -64,7 +64,7 @@ connectFromOwnAddresses();
 keepMachinesOfListeners();
 observeCaches();
 // This timer watches only the event loop, which the stand-ins share.
-if (kind === "stand-in") sources.slowness.SlownessMonitor.prototype.start = () => {};
+if (kind === "stand-in") SlownessMonitor.prototype.start = () => {};
 process.on("message", (message: Message) => void answer(message));
 process.send!({ id: 0 });
 
@@ -113,7 +113,7 @@ function keepMachinesOfListeners(): void {
 
 /** Tells a machine when its cache has changed. Polling would take the CPU time that the change needs. */
 function observeCaches(): void {
-  const { prototype } = sources.copies.ServicesCopy;
+  const { prototype } = ServicesCopy;
   // A watch that starts again loads its copy.
   for (const method of ["apply", "load"] as const) {
     prototype[method] = new Proxy(prototype[method], {

@@ -32,7 +32,8 @@ export class Host {
 
   async start(): Promise<void> {
     const { name, root, kind, isProfiled } = this.options;
-    const program = join(import.meta.dirname, "host-program.ts");
+    // The checkout that is measured brings its own stand-ins, which match its code.
+    const program = join(root, "tools/bench/src/machines/host-program.ts");
     this.process = this.#starter.start(name, [...FLAGS, program, root, kind], isProfiled);
     this.process.child.on("message", ({ id, result, failure }: { id: number; result: unknown; failure?: string }) => {
       if (failure === undefined) this.#calls.get(id)?.resolve(result);

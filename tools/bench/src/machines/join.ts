@@ -2,25 +2,28 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ConfigInput } from "@dister/types/internal/schemas";
+import { type ConfigInput, isDisterError } from "@dister/types";
+import {
+  createKey,
+  fetchAuthority,
+  newNodeToken,
+  parseJoinToken,
+  requestCertificate,
+  useInvitation,
+} from "../../../../packages/certificates/src/index.ts";
 import { type MachinePlan, PORTS } from "./plan.ts";
-import type { Sources } from "./sources.ts";
 
-export async function joinMachine(
-  { certificates, types }: Sources,
-  plan: MachinePlan,
-  joinToken: string,
-): Promise<void> {
+export async function joinMachine(plan: MachinePlan, joinToken: string): Promise<void> {
   const { name, address, directory } = plan;
-  const { servers: invited, authority, secret: invitation } = certificates.parseJoinToken(joinToken);
-  const issuers = { servers: invited, ca: await certificates.fetchAuthority({ servers: invited }, authority) };
-  const token = certificates.newNodeToken();
-  const key = certificates.createKey();
-  await certificates.useInvitation(issuers, invitation, { name, role: "client", secret: token }).catch((error) => {
+  const { servers: invited, authority, secret: invitation } = parseJoinToken(joinToken);
+  const issuers = { servers: invited, ca: await fetchAuthority({ servers: invited }, authority) };
+  const token = newNodeToken();
+  const key = createKey();
+  await useInvitation(issuers, invitation, { name, role: "client", secret: token }).catch((error) => {
     // A server that did not answer in time may have added the token, which the next server then finds.
-    if (!types.isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+    if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
   });
-  const { group, servers, cert, ca, secrets } = await certificates.requestCertificate(issuers, { token, key });
+  const { group, servers, cert, ca, secrets } = await requestCertificate(issuers, { token, key });
 
   mkdirSync(directory);
   const write = (file: string, text: string): string => {

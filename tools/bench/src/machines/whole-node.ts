@@ -7,27 +7,28 @@ import { Agent, request } from "node:http";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { ROUTES } from "@dister/types/internal";
+import { createNode } from "../../../../apps/daemon/src/index.ts";
 import { configOf, tokenOf } from "./join.ts";
 import type { LocalNode } from "./local-node.ts";
 import { type MachinePlan, PORTS } from "./plan.ts";
-import type { Sources } from "./sources.ts";
 
 const ANSWER_MS = 10_000;
 const agent = new Agent({ keepAlive: true });
 
 /** Runs the node in this process. */
-export async function startWholeNode(sources: Sources, plan: MachinePlan): Promise<LocalNode> {
+export async function startWholeNode(plan: MachinePlan): Promise<LocalNode> {
   await startProgram(plan);
-  await sources.daemon.createNode(configOf(plan));
-  return overSockets(sources, plan);
+  await createNode(configOf(plan));
+  return overSockets(plan);
 }
 
 /** Runs the node as `disterd`, which ends with this process because of the channel between them. */
-export async function startDaemon(sources: Sources, plan: MachinePlan, root: string): Promise<LocalNode> {
+export async function startDaemon(plan: MachinePlan, root: string): Promise<LocalNode> {
   await startProgram(plan);
   const args = [join(root, "apps/cli/bin/disterd.js"), "--cfg", join(plan.directory, "dister.json")];
   const { pid } = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "ignore", "ipc"], env: {} });
-  return { ...overSockets(sources, plan), pid };
+  return { ...overSockets(plan), pid };
 }
 
 /** Opens the port that the checks of the machine's instances connect to. */
@@ -36,7 +37,7 @@ async function startProgram({ address }: MachinePlan): Promise<void> {
   await once(server.listen(PORTS.program, address), "listening");
 }
 
-function overSockets({ types }: Sources, plan: MachinePlan): LocalNode {
+function overSockets(plan: MachinePlan): LocalNode {
   const headers = { authorization: `Bearer ${tokenOf(plan)}`, "content-type": "application/json" };
   const send = async (port: number, route: string, body?: unknown) => {
     const [method, path] = route.split(" ");
@@ -49,7 +50,7 @@ function overSockets({ types }: Sources, plan: MachinePlan): LocalNode {
   return {
     isReady: async () => (await send(PORTS.api, "GET /health/ready").catch(() => undefined))?.status === 200,
     call(operation, { name = "", ...query }, body) {
-      const route = types.ROUTES[operation].route.replace("{name}", name);
+      const route = ROUTES[operation].route.replace("{name}", name);
       return send(PORTS.api, `${route}?${new URLSearchParams(query).toString()}`, body);
     },
     resolve: (query) => exchange(query, plan.address),

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
-import { readApplication, readWithLists } from "@dister/deploy";
+import { readApplication, readWithLists } from "@dister/deploy/internal/browser";
 import { System } from "../systems.ts";
 import { seedDatabase } from "./copy.ts";
 import { RELEASES, type Release } from "./releases.ts";

@@ -1,6 +1,6 @@
 // What a browser does by itself: its headers, its cookies, and redirects. It knows nothing about dister.
 
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 import type { Chance } from "./chance.ts";
 import { type Field, field, HOST, headerOf, type Reply, type Request, type Send } from "./messages.ts";
 

@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types/internal";
+import type { Rng } from "@dister/types";
 
 /** The random choices of the shop and its callers. */
 export class Chance {

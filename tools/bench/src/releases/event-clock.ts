@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import type { Timer } from "@dister/types/internal";
+import type { Timer } from "@dister/types";
 
 /** Timers within this time of each other fire together, before promises settle. */
 const SLICE_MS = 10;

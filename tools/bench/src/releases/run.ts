@@ -1,7 +1,7 @@
 // The course of one run, in both modes: a baseline with the old release, the command, and the bake.
 
 import type { Client } from "@dister/client";
-import { type Application, type RolloutFailure, readApplication } from "@dister/deploy";
+import { type Application, type RolloutFailure, readApplication } from "@dister/deploy/internal/browser";
 import type { Surroundings } from "./browser.ts";
 import type { Case } from "./cases.ts";
 import { OLD } from "./shop.ts";

@@ -1,7 +1,7 @@
 // Stands in for the sockets of dister's proxy. This is the only file that calls the router, and it must do so as `Exchange` does.
 
 import type { RoutedRequest, Router } from "@dister/supervisor/internal";
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { RequestHead } from "../../../../packages/supervisor/src/proxy/message-head.ts";
 import { type RequestTraits, traitsOf } from "../../../../packages/supervisor/src/proxy/request-traits.ts";
 import { answerOf, type VisitReader } from "../../../../packages/supervisor/src/proxy/visits.ts";

@@ -2,7 +2,7 @@
 
 import { deploy, RolloutError } from "@dister/deploy";
 import { SeededRng } from "@dister/testing";
-import { type Clock, isDisterError } from "@dister/types/internal";
+import { type Clock, isDisterError } from "@dister/types";
 import { MemoryCluster } from "../../../../packages/deploy/test/memory-cluster.ts";
 import { Machine } from "../../../../packages/deploy/test/site.ts";
 import { VisitReader } from "../../../../packages/supervisor/src/proxy/visits.ts";

@@ -1,6 +1,6 @@
 import type { CheckResult } from "@dister/supervisor";
 import type { ScriptedProcess } from "@dister/supervisor/internal/testing";
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { Request } from "./messages.ts";
 import { CHECK_PATH, type Release } from "./shop.ts";
 import { type ShopComponents, ShopProcess } from "./shop-process.ts";

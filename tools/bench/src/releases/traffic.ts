@@ -1,6 +1,6 @@
 // Everybody who calls the shop in one run, and the harm that they suffer.
 
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { Surroundings } from "./browser.ts";
 import { BOT_AGENT, type Case } from "./cases.ts";
 import type { Chance } from "./chance.ts";

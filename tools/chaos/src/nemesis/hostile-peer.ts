@@ -1,15 +1,7 @@
-import {
-  DEFAULT_PORTS,
-  hexIdOf,
-  LIMITS,
-  NO_LOGGER,
-  type NodeId,
-  RAFT_ROLE,
-  type RaftMessage,
-  ROLE,
-  sleep,
-} from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { LIMITS, NO_LOGGER, type NodeId, RAFT_ROLE, type RaftMessage, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, hexIdOf } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock, systemRng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";

@@ -1,5 +1,5 @@
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import type { Progress } from "../check/progress.ts";
 import type { Cluster } from "../cluster.ts";

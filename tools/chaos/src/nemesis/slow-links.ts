@@ -1,5 +1,5 @@
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { between } from "../network/link.ts";
 import { needsLinux } from "./needs-linux.ts";
 import { drawNodes, type Nemesis, type NemesisContext } from "./nemesis.ts";

@@ -1,5 +1,5 @@
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { drawNodes, type Nemesis, type NemesisContext } from "./nemesis.ts";
 
 /** Pauses a process repeatedly for a few seconds, as on a machine that is swapping. */

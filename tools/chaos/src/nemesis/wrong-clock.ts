@@ -1,5 +1,5 @@
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { drawNodes, type Nemesis, type NemesisContext } from "./nemesis.ts";
 
 const SECOND_MS = 1_000;

@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@dister/client";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { Chance } from "../chance.ts";
 import { nodeDifferences } from "../check/equal-nodes.ts";
 import { Cluster, type ClusterOptions } from "../cluster.ts";

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Client, connect, type Value } from "@dister/client";
-import { isDisterError, sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { isDisterError } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Api } from "../api.ts";
 import { waitFor } from "../wait-for.ts";
 

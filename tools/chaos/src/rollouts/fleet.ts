@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Settings } from "@dister/deploy";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import type { Settings } from "@dister/deploy/internal/browser";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterNode } from "../cluster-node.ts";

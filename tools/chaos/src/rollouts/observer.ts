@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy";
+import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy/internal/browser";
 import { parseRunState, statePath } from "@dister/deploy/internal/instance";
-import { RESERVED_PREFIX } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
+import { RESERVED_PREFIX } from "@dister/model/keys";
 import { CANARY_SERVICES, type InstanceEvent, NEVER_MS, type SeenTrial, type StoredValue } from "./evidence.ts";
 import { type Fleet, SERVICES, type Service } from "./fleet.ts";
 import type { Traffic } from "./traffic.ts";

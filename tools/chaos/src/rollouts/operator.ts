@@ -1,7 +1,7 @@
 import type { Client } from "@dister/client";
-import { abortRollout, type Settings } from "@dister/deploy";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { abortRollout, type Settings } from "@dister/deploy/internal/browser";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import { waitFor } from "../wait-for.ts";
 import { type Child, type Children, CLI } from "./child.ts";

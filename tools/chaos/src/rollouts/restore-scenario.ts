@@ -1,7 +1,7 @@
 import type { Client } from "@dister/client";
-import { differencesOf, readApplication } from "@dister/deploy";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { differencesOf, readApplication } from "@dister/deploy/internal/browser";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";
 import { replaceCluster } from "../restores/restore-run.ts";

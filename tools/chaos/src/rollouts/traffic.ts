@@ -1,6 +1,6 @@
 import { get } from "node:http";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 
 const PAUSE_MS = 50;
 /** A status of 404 counts only if callers from several addresses get it. */

@@ -1,6 +1,6 @@
 import { type AppendAttempt, checkAppend, type ListRead } from "@dister/linearizability";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { Client, isAbsent, type Workload, type WorkloadParts } from "./workload.ts";
 
 const WRITERS = 4;

@@ -1,7 +1,7 @@
 import type { Client, Lock } from "@dister/client";
 import { checkLocks, type GuardedWrite, type LockHold } from "@dister/linearizability";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import { PausableProcess } from "./pausable-process.ts";
 import { type SdkAnswer, SdkCalls } from "./sdk.ts";
 import type { Workload, WorkloadParts } from "./workload.ts";

@@ -1,6 +1,7 @@
 import type { Client, ClientOptions, Platform } from "@dister/client";
 import type { Outcome } from "@dister/linearizability";
-import { invariant, isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { outcomeOf } from "../outcome.ts";
 import type { Tally } from "./tally.ts";
 

@@ -1,7 +1,7 @@
 import type { Client as Library, WatchEvent } from "@dister/client";
 import { checkWatches, type KeyChange, type WatchedEvent, type WatchStream } from "@dister/linearizability";
-import { sleep } from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { sleep } from "@dister/types/internal/timers";
+import { systemClock } from "@dister/types/system";
 import type { Call } from "../api.ts";
 import { waitFor } from "../wait-for.ts";
 import { Client, type Workload, type WorkloadParts } from "./workload.ts";

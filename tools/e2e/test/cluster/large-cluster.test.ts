@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { createNode, type RunningNode } from "../../../../apps/daemon/src/index.ts";
 import type { MemberNode } from "../../../../packages/server/src/index.ts";

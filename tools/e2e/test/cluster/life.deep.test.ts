@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/internal";
-import type { ConfigInput } from "@dister/types/internal/schemas";
+import type { ConfigInput } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
 import { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 import { Operator } from "./operator.ts";

@@ -3,8 +3,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { problemText } from "@dister/model";
-import { type Finding, NODE_PROBLEMS, type NodeProblem, type ProblemType } from "@dister/types/internal";
+import { problemText } from "@dister/model/text";
+import type { NodeProblem } from "@dister/types";
+import { type Finding, NODE_PROBLEMS, type ProblemType } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";

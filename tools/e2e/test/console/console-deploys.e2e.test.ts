@@ -1,6 +1,7 @@
 // Deploys in the console, with a real `dister run` under load.
 import { connect } from "@dister/client";
-import { abortRollout, changesBetween, deploy, purge, readWithLists } from "@dister/deploy";
+import { deploy } from "@dister/deploy";
+import { abortRollout, changesBetween, purge, readWithLists } from "@dister/deploy/internal/browser";
 import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { DISTER, start } from "../programs.ts";

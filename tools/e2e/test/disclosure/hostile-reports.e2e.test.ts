@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@dister/client";
+import { deploy } from "@dister/deploy";
 import {
   type Bake,
-  deploy,
   type InstanceReport,
   type ProcessReport,
   type Rollout,
@@ -15,10 +15,10 @@ import {
   type TrialReport,
   type Verdict,
   type Version,
-} from "@dister/deploy";
+} from "@dister/deploy/internal/browser";
 import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { reservePort, sampleOf } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";

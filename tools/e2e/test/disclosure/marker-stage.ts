@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createConnection, createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { connect } from "@dister/client";
-import { shellQuoted } from "@dister/model";
+import { shellQuoted } from "@dister/model/text";
 import { type Child, reservePort, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { expect } from "vitest";
 import { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";

@@ -3,9 +3,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { inspect } from "node:util";
-import { RESERVED_PREFIX } from "@dister/model";
-import type { Child } from "@dister/testing/internal";
-import { sampleOf } from "@dister/testing/internal";
+import { RESERVED_PREFIX } from "@dister/model/keys";
+import { type Child, sampleOf } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { run } from "../../../../apps/cli/src/index.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type Client, connect, type WatchEvent } from "@dister/client";
 import { SteadyClock, until } from "@dister/testing/internal";
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "../../../../packages/server/test/memory-cluster.ts";
 

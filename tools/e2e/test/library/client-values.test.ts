@@ -1,5 +1,5 @@
 import { connect, type Value, type WatchEvent } from "@dister/client";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
 import { securedCluster } from "../../../../packages/server/test/secured-cluster.ts";
 

@@ -1,7 +1,8 @@
 import { encodeCommand, openStore } from "@dister/store";
 import { SeededRng } from "@dister/testing";
 import { sampleOf } from "@dister/testing/internal";
-import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types/internal";
+import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER } from "@dister/types";
+import type { WatchEvent } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 

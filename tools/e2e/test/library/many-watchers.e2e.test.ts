@@ -1,8 +1,7 @@
 import { on, once } from "node:events";
-import type { WatchEvent } from "@dister/client";
-import { connect } from "@dister/client";
+import { connect, type WatchEvent } from "@dister/client";
 import { sampleOf, until } from "@dister/testing/internal";
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import {

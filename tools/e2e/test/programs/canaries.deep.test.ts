@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { readWithLists } from "@dister/deploy";
+import { readWithLists } from "@dister/deploy/internal/browser";
 import { until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, type TestContext, test, vi } from "vitest";
 import { isInstalled, ROOT } from "../programs.ts";

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { disputedLines, parseEnvironment } from "@dister/model";
+import { disputedLines, parseEnvironment } from "@dister/model/environment";
 import { SeededRng } from "@dister/testing";
 import { afterAll, describe, expect, test } from "vitest";
 import { LOADERS } from "../../../../apps/cli/src/deploy/env/dotenv-advice.ts";

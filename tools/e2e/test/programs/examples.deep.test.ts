@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { readApplication } from "@dister/deploy";
+import { readApplication } from "@dister/deploy/internal/browser";
 import { type Child, reservePort, startNginx, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { installed, startServer } from "../../../../packages/health/test/real/process.ts";

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import type { ProcessReport } from "@dister/deploy";
+import type { ProcessReport } from "@dister/deploy/internal/browser";
 import { reservePort, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { installed, startServer } from "../../../../packages/health/test/real/process.ts";

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { TestCluster } from "@dister/daemon/testing";
-import { type InstanceReport, type ProcessReport, readApplication } from "@dister/deploy";
+import { type InstanceReport, type ProcessReport, readApplication } from "@dister/deploy/internal/browser";
 import { type Child, eventually, removeTree, reservePorts, until, withFlags } from "@dister/testing/internal";
 import { expect, onTestFailed, onTestFinished, type TestContext } from "vitest";
 import { DISTER, start } from "../programs.ts";

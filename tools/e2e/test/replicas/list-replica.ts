@@ -1,7 +1,7 @@
 // A replica as a careless user writes it, from `raft`, `log`, and `wire` alone. Its state is the list of all commands.
 import { diskStorage } from "@dister/log";
 import { startReplica } from "@dister/raft";
-import { NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
 import { tcpNetwork } from "@dister/wire";
 
 export interface Start {

@@ -8,7 +8,7 @@ import { diskStorage, openLog } from "@dister/log";
 import { type ReplicaOptions, startReplica } from "@dister/raft";
 import { encodeCommand, openStore } from "@dister/store";
 import { reservePorts } from "@dister/testing/internal";
-import { type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type Logger, NO_LOGGER } from "@dister/types";
 import { TcpPeers, type TcpPeersOptions, tcpNetwork } from "@dister/wire";
 import { pino } from "pino";
 import { describe, expect, onTestFinished, test, vi } from "vitest";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SeededRng } from "@dister/testing";
 import { reservePorts, sampleSize } from "@dister/testing/internal";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { type ListReplica, type Start, startList } from "./list-replica.ts";
 

@@ -2,9 +2,8 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
-import { readApplication } from "@dister/deploy";
-import type { Child } from "@dister/testing/internal";
-import { eventually } from "@dister/testing/internal";
+import { readApplication } from "@dister/deploy/internal/browser";
+import { type Child, eventually } from "@dister/testing/internal";
 import type { Rule } from "@dister/types/internal";
 import { beforeAll, describe, expect, it, type TestContext } from "vitest";
 import { isInstalled } from "../programs.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { readApplication } from "@dister/deploy";
+import { readApplication } from "@dister/deploy/internal/browser";
 import { until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from "vitest";
 import { Site } from "../programs/site.ts";

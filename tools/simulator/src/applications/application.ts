@@ -1,5 +1,6 @@
 import { type Client, connect } from "@dister/client";
-import { DEFAULT_PORTS, type Lease, type LogId } from "@dister/types/internal";
+import type { Lease, LogId } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import type { Random } from "../simulation/random.ts";
 import { hostAt } from "./cluster.ts";
 import type { Connection, Route } from "./connection.ts";

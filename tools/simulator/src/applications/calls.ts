@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CallOptions } from "@dister/client";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { type Application, TIMEOUT_MS } from "./application.ts";
 import type { Workload } from "./workload.ts";
 import { textOf, type World } from "./world.ts";

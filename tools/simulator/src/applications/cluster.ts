@@ -1,18 +1,8 @@
 import type { Store } from "@dister/store";
 import { STATE_VERSION, startIndex } from "@dister/store/internal";
 import { MemoryLogStore, MemoryNetwork } from "@dister/testing";
-import {
-  type ChangeEvent,
-  DEFAULT_PORTS,
-  ENTRY_KIND,
-  encodeMembership,
-  hexIdOf,
-  type LogId,
-  type Member,
-  type Membership,
-  membershipOf,
-  ROLE,
-} from "@dister/types/internal";
+import { type ChangeEvent, ENTRY_KIND, type LogId, type Member, type Membership, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, encodeMembership, hexIdOf, membershipOf } from "@dister/types/internal";
 import { type Backup, fromBackup, openReplica, saveBackup } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";

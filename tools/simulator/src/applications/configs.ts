@@ -1,5 +1,5 @@
 import type { Config, StandardSchema } from "@dister/client";
-import type { KvRecord } from "@dister/types/internal";
+import type { KvRecord } from "@dister/types";
 import type { Application } from "./application.ts";
 import type { KeyChange } from "./history.ts";
 import type { Rule } from "./rules.ts";

@@ -1,5 +1,5 @@
 import type { Store } from "@dister/store";
-import type { ChangeEvent, LogId } from "@dister/types/internal";
+import type { ChangeEvent, LogId } from "@dister/types";
 import { allKeys } from "../restores/watcher.ts";
 
 export type KeyChange = Extract<ChangeEvent, { type: "kv" }>;

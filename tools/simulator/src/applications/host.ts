@@ -1,4 +1,4 @@
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 import { MachineClock } from "../simulation/machine-clock.ts";
 import type { Simulation } from "../simulation/simulation.ts";
 

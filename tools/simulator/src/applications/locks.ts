@@ -1,5 +1,5 @@
 import type { Campaign, Lease, LockHolding, LockOptions } from "@dister/client";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import type { Application } from "./application.ts";
 import type { History } from "./history.ts";
 import type { Rule } from "./rules.ts";

@@ -1,5 +1,6 @@
 import type { Platform, Socket, SocketListener } from "@dister/client";
-import { NUMBERED_ID_HEADER, type Timer } from "@dister/types/internal";
+import type { Timer } from "@dister/types";
+import { NUMBERED_ID_HEADER } from "@dister/types/internal";
 import type { Random } from "../simulation/random.ts";
 import { hostAt } from "./cluster.ts";
 import { Connection, type Route } from "./connection.ts";

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
 import type { Application } from "./application.ts";
 import type { History } from "./history.ts";
 import type { World } from "./world.ts";

@@ -2,7 +2,7 @@ import { IdentityFile, MemberNode, type NodeOptions, Self } from "@dister/server
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types/internal";
+import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types";
 import { applicationRules } from "../../../../apps/daemon/src/deploys/application-rules.ts";
 import { openReplica } from "../restores/replica.ts";
 import { WITHOUT_PROGRAMS } from "../simulation/probe-results.ts";

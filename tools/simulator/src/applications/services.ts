@@ -1,5 +1,6 @@
 import type { Balancer } from "@dister/client";
-import { isDisterError, type ServiceChange } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
+import type { ServiceChange } from "@dister/types/internal";
 import { type Application, TIMEOUT_MS } from "./application.ts";
 import type { History } from "./history.ts";
 import { type Requests, SERVICE } from "./requests.ts";

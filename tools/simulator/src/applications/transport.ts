@@ -1,6 +1,7 @@
 import { EventEmitter } from "node:events";
 import { CallAccount, Holding, type HttpApiParts, Router, SocketSession } from "@dister/server/internal";
-import { DisterError, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { SOCKET_PROTOCOL } from "@dister/types/internal";
 import type { Connection, Listener } from "./connection.ts";
 import type { Host } from "./host.ts";
 import { httpResponse } from "./http-response.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { WatchEvent } from "@dister/client";
-import type { LogId } from "@dister/types/internal";
+import type { LogId } from "@dister/types";
 import type { Application } from "./application.ts";
 import type { History, KeyChange } from "./history.ts";
 import type { Rule } from "./rules.ts";

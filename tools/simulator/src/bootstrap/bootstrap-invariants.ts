@@ -1,5 +1,5 @@
 import type { BootstrapProposal } from "@dister/raft/internal/identity";
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import type { BootstrapNode } from "./bootstrap-node.ts";
 
 /** Texts that describe what an operator can do for a node that waits. */

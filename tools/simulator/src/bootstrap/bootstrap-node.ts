@@ -6,11 +6,11 @@ import {
   DisterError,
   isDisterError,
   NO_LOGGER,
-  NO_MEMBERSHIP,
   type NodeId,
   type PeerRpc,
   type Ports,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { processFiles } from "../simulation/process-files.ts";
 import type { Random } from "../simulation/random.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import { Violation } from "../simulation/violation.ts";
 import type { GroupMachine } from "./group-machine.ts";
 

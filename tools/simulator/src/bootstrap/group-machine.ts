@@ -12,15 +12,8 @@ import { CallAccount, type HttpApiParts, jsonChunks } from "@dister/server/inter
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import {
-  DEFAULT_PORTS,
-  NO_LOGGER,
-  type NodeId,
-  type PeerRpc,
-  ROLE,
-  ROUTES,
-  type RoleName,
-} from "@dister/types/internal";
+import { NO_LOGGER, type NodeId, type PeerRpc, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, ROUTES, type RoleName } from "@dister/types/internal";
 import { Host } from "../applications/host.ts";
 import { DIRECTORY, GROUP, schedulerOf } from "../applications/server.ts";
 import { openReplica } from "../restores/replica.ts";

@@ -1,11 +1,5 @@
-import {
-  type Authorization,
-  type Command,
-  type CommandOutcome,
-  type ErrorCode,
-  isDisterError,
-  logIdIndex,
-} from "@dister/types/internal";
+import { type Command, type CommandOutcome, type ErrorCode, isDisterError, logIdIndex } from "@dister/types";
+import type { Authorization } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
 import type { Member, Process } from "../simulation/process.ts";

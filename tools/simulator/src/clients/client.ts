@@ -1,5 +1,6 @@
-import type { OpenRequest } from "@dister/model";
-import type { Command, CommandOutcome, Comparison } from "@dister/types/internal";
+import type { OpenRequest } from "@dister/model/access";
+import type { Command, CommandOutcome } from "@dister/types";
+import type { Comparison } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
 import { Random } from "../simulation/random.ts";

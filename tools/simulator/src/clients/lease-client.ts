@@ -1,4 +1,4 @@
-import type { LeaseId } from "@dister/types/internal";
+import type { LeaseId } from "@dister/types";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";
 import { type CallResult, call, checkedWrite, type Server } from "./call.ts";

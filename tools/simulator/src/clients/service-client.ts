@@ -1,13 +1,5 @@
-import {
-  type Command,
-  ERRORS,
-  INSTANCE_MODES,
-  type InstanceConfig,
-  NEW_LEASE,
-  REDACTED,
-  type Service,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import { type Command, ERRORS, type Service, type ServiceSpec } from "@dister/types";
+import { INSTANCE_MODES, type InstanceConfig, NEW_LEASE, REDACTED } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";
 import { call } from "./call.ts";

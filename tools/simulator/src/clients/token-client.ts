@@ -1,5 +1,6 @@
 import { newToken } from "@dister/server/internal";
-import { ANONYMOUS, type Command, type Rule } from "@dister/types/internal";
+import type { Command } from "@dister/types";
+import { ANONYMOUS, type Rule } from "@dister/types/internal";
 import { GUARDED_PREFIX } from "../invariants/19-authorized-writes.ts";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";

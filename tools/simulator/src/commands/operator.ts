@@ -1,5 +1,6 @@
-import { type DeployResult, outcomeOf, RolloutError, restart, scale } from "@dister/deploy";
-import { isDisterError } from "@dister/types/internal";
+import { type DeployResult, RolloutError, restart } from "@dister/deploy";
+import { outcomeOf, scale } from "@dister/deploy/internal/browser";
+import { isDisterError } from "@dister/types";
 import type { Random } from "../simulation/random.ts";
 import { Violation } from "../simulation/violation.ts";
 import { type Content, contentOf, contentText, FLAWS, isBad, type Shop } from "./shop.ts";

@@ -1,7 +1,8 @@
 // Deploys code that migrates its own data with the strategy `recreate`, while the command, the machines, and the cluster fail.
 
-import { abortRollout, deploy, outcomeOf, releaseJobOf, restart, type Settings } from "@dister/deploy";
-import { isDisterError } from "@dister/types/internal";
+import { deploy, restart } from "@dister/deploy";
+import { abortRollout, outcomeOf, releaseJobOf, type Settings } from "@dister/deploy/internal/browser";
+import { isDisterError } from "@dister/types";
 import type { Link } from "../../../../packages/deploy/test/memory-cluster.ts";
 import { type Machine, SETTINGS, Site } from "../../../../packages/deploy/test/site.ts";
 import type { Random } from "../simulation/random.ts";

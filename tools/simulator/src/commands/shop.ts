@@ -1,4 +1,4 @@
-import type { Settings } from "@dister/deploy";
+import type { Settings } from "@dister/deploy/internal/browser";
 import type { ScriptedProcess } from "@dister/supervisor/internal/testing";
 import type { Machine, Site } from "../../../../packages/deploy/test/site.ts";
 import { Violation } from "../simulation/violation.ts";

@@ -1,6 +1,6 @@
 import type { Routing } from "@dister/supervisor";
 import { type RoutedRequest, Router } from "@dister/supervisor/internal";
-import type { Timer } from "@dister/types/internal";
+import type { Timer } from "@dister/types";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 import type { Ledger } from "./ledger.ts";

@@ -1,8 +1,9 @@
-import type { InstanceReport, Version } from "@dister/deploy";
+import type { InstanceReport, Version } from "@dister/deploy/internal/browser";
 import { planLocalRollback } from "@dister/deploy/internal/instance";
-import { isHealthy } from "@dister/model";
 import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model/deploys";
-import { drawHexId, isDisterError } from "@dister/types/internal";
+import { isHealthy } from "@dister/model/services";
+import { isDisterError } from "@dister/types";
+import { drawHexId } from "@dister/types/internal";
 import { Application } from "../applications/application.ts";
 import type { Machine } from "../applications/faults.ts";
 import type { Rule } from "../applications/rules.ts";

@@ -1,4 +1,4 @@
-import type { Counts, Head, Trial, Version } from "@dister/deploy";
+import type { Counts, Head, Trial, Version } from "@dister/deploy/internal/browser";
 import { deployKeys } from "@dister/model/deploys";
 import type { World } from "../applications/world.ts";
 import { JobRules } from "./job-rules.ts";

@@ -1,24 +1,19 @@
+import { type DeployOptions, type DeployResult, deploy, type Plan, RolloutError, restart } from "@dister/deploy";
 import {
   accept,
-  type DeployOptions,
-  type DeployResult,
   type Destination,
-  deploy,
   differencesOf,
-  type Plan,
   purge,
   type RollbackPlan,
-  RolloutError,
   readApplication,
   reconcile,
-  restart,
   rollback,
   type Settings,
   scale,
   type Version,
-} from "@dister/deploy";
-import { sealedText } from "@dister/model";
-import { isDisterError } from "@dister/types/internal";
+} from "@dister/deploy/internal/browser";
+import { sealedText } from "@dister/model/environment";
+import { isDisterError } from "@dister/types";
 import type { Application } from "../applications/application.ts";
 import { textOf, type World } from "../applications/world.ts";
 import type { Random } from "../simulation/random.ts";

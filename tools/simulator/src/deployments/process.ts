@@ -1,7 +1,7 @@
 // The program that `dister run` supervises. What a process does follows from its command and the seed.
 
 import type { CheckResult, Exit, Launch, RunningProcess } from "@dister/supervisor";
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 

@@ -1,7 +1,15 @@
 import type { KvRecord } from "@dister/client";
-import { type Bake, deployStateOf, type Head, historyOf, listsOf, type Verdict, type Version } from "@dister/deploy";
-import { isSealed } from "@dister/model";
+import {
+  type Bake,
+  deployStateOf,
+  type Head,
+  historyOf,
+  listsOf,
+  type Verdict,
+  type Version,
+} from "@dister/deploy/internal/browser";
 import { deployKeys } from "@dister/model/deploys";
+import { isSealed } from "@dister/model/environment";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";
 import { SERVICE } from "./process.ts";

@@ -1,4 +1,4 @@
-import type { ProcessSettings, Settings } from "@dister/deploy";
+import type { ProcessSettings, Settings } from "@dister/deploy/internal/browser";
 import type { Protocol } from "@dister/deploy/internal/instance";
 import type { Random } from "../simulation/random.ts";
 import { type Behavior, commandOf, DEFECTS, TIMING } from "./process.ts";

@@ -1,4 +1,4 @@
-import { BAKE, type Version } from "@dister/deploy";
+import { BAKE, type Version } from "@dister/deploy/internal/browser";
 import {
   type InstanceOptions,
   type LocalState,
@@ -9,7 +9,7 @@ import {
 import { deployKeys } from "@dister/model/deploys";
 import type { Counting, FetchFailure, Launch, ProcessSpec, SavedTable, Task, Traffic } from "@dister/supervisor";
 import { invariantChecker } from "@dister/supervisor/internal/testing";
-import { sleep } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Application } from "../applications/application.ts";
 import { textOf } from "../applications/world.ts";
 import { type CallerParts, Callers } from "./callers.ts";

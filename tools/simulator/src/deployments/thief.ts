@@ -1,7 +1,7 @@
 import type { Condition, Operation } from "@dister/client";
-import type { Bake, Verdict } from "@dister/deploy";
+import type { Bake, Verdict } from "@dister/deploy/internal/browser";
 import { deployKeys } from "@dister/model/deploys";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 import type { Ledger } from "./ledger.ts";

@@ -1,4 +1,4 @@
-import { type Head, NO_VERSION, type Version } from "@dister/deploy";
+import { type Head, NO_VERSION, type Version } from "@dister/deploy/internal/browser";
 import type { LocalState } from "@dister/deploy/internal/instance";
 import type { World } from "../applications/world.ts";
 import { behaviorOfVersion, type Ledger } from "./ledger.ts";

@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import { ENTRY_KIND, type LogWrite, type NodeId, type RaftMessage } from "@dister/types/internal";
+import { ENTRY_KIND, type LogWrite, type NodeId, type RaftMessage } from "@dister/types";
 import type { Invariant } from "../invariants/invariant.ts";
 import type { Process } from "../simulation/process.ts";
 

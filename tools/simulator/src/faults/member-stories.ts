@@ -1,4 +1,5 @@
-import { isDisterError, type Membership, membershipOf } from "@dister/types/internal";
+import { isDisterError, type Membership } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import { NORMAL_DISK } from "../simulation/disk.ts";
 import type { Machine } from "../simulation/machine.ts";

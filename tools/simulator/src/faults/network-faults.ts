@@ -1,4 +1,4 @@
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import type { Cluster } from "../simulation/cluster.ts";
 import { NORMAL_LINK } from "../simulation/network.ts";
 import type { FaultInjector } from "./fault-injector.ts";

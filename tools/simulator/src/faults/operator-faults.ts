@@ -1,6 +1,6 @@
-import { isDisterError, type LogStore, type Member, type Membership, membershipOf } from "@dister/types/internal";
-import type { Cluster } from "../simulation/cluster.ts";
-import { memberAt } from "../simulation/cluster.ts";
+import { isDisterError, type LogStore, type Member, type Membership } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { type Cluster, memberAt } from "../simulation/cluster.ts";
 import type { Process } from "../simulation/process.ts";
 import type { FaultInjector } from "./fault-injector.ts";
 import { targetOf } from "./process-faults.ts";

@@ -1,5 +1,5 @@
 import { encodeCommand } from "@dister/store";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
 import type { Process } from "../simulation/process.ts";

@@ -1,7 +1,7 @@
 // The rule `live-instances`: balancing, DNS, the library, the Consul API, and the list of problems agree with what is really alive.
 
 import type { Balancer, Client } from "@dister/client";
-import type { NodeProblem } from "@dister/types/internal";
+import type { NodeProblem } from "@dister/types";
 import packet from "dns-packet";
 import type { AgentMachine } from "../machines/agent-machine.ts";
 import { noInstance } from "../machines/programs.ts";

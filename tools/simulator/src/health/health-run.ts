@@ -1,6 +1,7 @@
 import type { Balancer, Client } from "@dister/client";
 import { ConsulApi } from "@dister/consul";
-import { type Check, NO_LOGGER } from "@dister/types/internal";
+import { NO_LOGGER } from "@dister/types";
+import type { Check } from "@dister/types/internal";
 import type { Server } from "../applications/server.ts";
 import type { World } from "../applications/world.ts";
 import { AgentMachine } from "../machines/agent-machine.ts";

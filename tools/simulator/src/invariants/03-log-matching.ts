@@ -1,4 +1,4 @@
-import type { LogWrite } from "@dister/types/internal";
+import type { LogWrite } from "@dister/types";
 import { entryHash } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 import type { Facts } from "./facts.ts";

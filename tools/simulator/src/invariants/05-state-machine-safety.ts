@@ -1,4 +1,4 @@
-import type { CommandOutcome, LogEntry } from "@dister/types/internal";
+import type { CommandOutcome, LogEntry } from "@dister/types";
 import { entryHash } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";

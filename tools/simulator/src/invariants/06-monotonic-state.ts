@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import type { LogStore } from "@dister/types/internal";
+import type { LogStore } from "@dister/types";
 import type { LogSummary } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";

@@ -1,4 +1,4 @@
-import type { NodeId, RaftMessage } from "@dister/types/internal";
+import type { NodeId, RaftMessage } from "@dister/types";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 

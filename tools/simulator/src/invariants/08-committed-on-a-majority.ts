@@ -1,5 +1,6 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import { type NodeId, voterIds } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 import { termAt } from "../simulation/log-model.ts";
 import type { Machine } from "../simulation/machine.ts";
 import type { Process } from "../simulation/process.ts";

@@ -1,5 +1,5 @@
-import type { LogWrite, Membership } from "@dister/types/internal";
-import { decodeMembership, ENTRY_KIND, voterIds } from "@dister/types/internal";
+import { ENTRY_KIND, type LogWrite, type Membership } from "@dister/types";
+import { decodeMembership, voterIds } from "@dister/types/internal";
 import type { Process } from "../simulation/process.ts";
 import type { Facts } from "./facts.ts";
 import type { Invariant } from "./invariant.ts";

@@ -1,12 +1,5 @@
 import { decodeCommand } from "@dister/store";
-import {
-  type CommandOutcome,
-  ENTRY_KIND,
-  entryLogId,
-  LIMITS,
-  type LogEntry,
-  type LogPosition,
-} from "@dister/types/internal";
+import { type CommandOutcome, ENTRY_KIND, entryLogId, LIMITS, type LogEntry, type LogPosition } from "@dister/types";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 

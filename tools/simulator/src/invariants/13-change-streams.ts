@@ -1,4 +1,5 @@
-import type { ChangeEvent, LogId, ServiceChange } from "@dister/types/internal";
+import type { ChangeEvent, LogId } from "@dister/types";
+import type { ServiceChange } from "@dister/types/internal";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 

@@ -1,4 +1,4 @@
-import type { LogStore } from "@dister/types/internal";
+import type { LogStore } from "@dister/types";
 import { type LogSummary, lastIndexOf } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";

@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import type { NodeId, RaftMessage } from "@dister/types/internal";
+import type { NodeId, RaftMessage } from "@dister/types";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 

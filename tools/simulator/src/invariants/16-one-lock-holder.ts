@@ -1,4 +1,4 @@
-import type { ChangeEvent, LeaseId, LogId } from "@dister/types/internal";
+import type { ChangeEvent, LeaseId, LogId } from "@dister/types";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 

@@ -8,7 +8,7 @@ import {
   type LogEntry,
   type LogId,
   logIdIndex,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { Process } from "../simulation/process.ts";
 import { Violation } from "../simulation/violation.ts";
 import type { Invariant } from "./invariant.ts";

@@ -1,4 +1,4 @@
-import type { ChangeEvent, LeaseId, NodeId } from "@dister/types/internal";
+import type { ChangeEvent, LeaseId, NodeId } from "@dister/types";
 import type { Machine } from "../simulation/machine.ts";
 import type { Process } from "../simulation/process.ts";
 import { Violation } from "../simulation/violation.ts";

@@ -1,12 +1,6 @@
 import { decodeCommand } from "@dister/store";
-import {
-  ANONYMOUS,
-  type Command,
-  type CommandOutcome,
-  type LogEntry,
-  type Rule,
-  type Token,
-} from "@dister/types/internal";
+import type { Command, CommandOutcome, LogEntry } from "@dister/types";
+import { ANONYMOUS, type Rule, type Token } from "@dister/types/internal";
 import type { Process } from "../simulation/process.ts";
 import { hasEffect } from "./17-write-outcomes.ts";
 import type { Invariant } from "./invariant.ts";

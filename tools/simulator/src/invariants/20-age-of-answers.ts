@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import type { Machine } from "../simulation/machine.ts";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";

@@ -1,4 +1,4 @@
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import type { Machine } from "../simulation/machine.ts";
 import { ElectionSafety } from "./01-election-safety.ts";
 import { LeaderAppendOnly } from "./02-leader-append-only.ts";

@@ -1,5 +1,6 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import { decodeMembership, ENTRY_KIND, type LogWrite, type Membership } from "@dister/types/internal";
+import { ENTRY_KIND, type LogWrite, type Membership } from "@dister/types";
+import { decodeMembership } from "@dister/types/internal";
 import { entryHash } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";

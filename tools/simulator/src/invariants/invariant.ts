@@ -9,7 +9,7 @@ import type {
   LogWrite,
   NodeId,
   RaftMessage,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { LogSummary } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 

@@ -1,14 +1,7 @@
 import type { HelloAddress } from "@dister/server";
 import { newToken, type ServiceFiles } from "@dister/server/internal";
-import {
-  ANONYMOUS,
-  type Command,
-  DEFAULT_PORTS,
-  nodeTokenName,
-  ROLE,
-  type RoleName,
-  type Token,
-} from "@dister/types/internal";
+import { type Command, ROLE } from "@dister/types";
+import { ANONYMOUS, DEFAULT_PORTS, nodeTokenName, type RoleName, type Token } from "@dister/types/internal";
 import { parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import type { GroupConfig, GroupMachine } from "../bootstrap/group-machine.ts";
 import { GroupNetwork } from "../bootstrap/group-network.ts";

@@ -1,5 +1,6 @@
 import type { MemberNode } from "@dister/server";
-import { type Member, ROLE, voterIds } from "@dister/types/internal";
+import { type Member, ROLE } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 import type { GroupMachine } from "../bootstrap/group-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";

@@ -1,4 +1,4 @@
-import { isAbsent, isHealthy } from "@dister/model";
+import { isAbsent, isHealthy } from "@dister/model/services";
 import type { Check, InstanceMode } from "@dister/types/internal";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";

@@ -1,6 +1,6 @@
 // The programs on a simulated machine: instances that register in different ways, and a caller that finds them in different ways.
 
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import packet from "dns-packet";
 import type { AgentMachine, Program } from "./agent-machine.ts";
 

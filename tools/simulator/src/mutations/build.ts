@@ -1,3 +1,4 @@
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -45,20 +46,34 @@ function externalDatabase(): Plugin {
   };
 }
 
-function applyMutation({ file, find, replace, name }: Mutation): Plugin {
+/**
+ * Returns the text of a source file with a bug.
+ * @throws Error that says which planted bug to update, unless the file contains the code to replace exactly once.
+ */
+export function mutatedSource({ name, bug, file, find, replace }: Mutation): string {
+  const parts = existsSync(join(ROOT, file)) ? readFileSync(join(ROOT, file), "utf8").split(find) : [""];
+  if (parts.length === 2) return parts.join(replace);
+  const lists = globSync("tools/simulator/src/mutations/*.ts", { cwd: ROOT });
+  const list = lists.find((path) => readFileSync(join(ROOT, path), "utf8").includes(`"${name}"`));
+  throw new Error(
+    `The simulator plants the bug "${name}" (${bug}) by replacing this code:\n\n${find}\n\n` +
+      `But ${file} contains the code ${parts.length - 1} times, and not once. If you have changed or moved that code, ` +
+      `update file, find, and replace of "${name}" in ${list ?? "tools/simulator/src/mutations"}. ` +
+      `Then see that the bug is still detected: pnpm sim --mutations ${name}`,
+  );
+}
+
+function applyMutation(mutation: Mutation): Plugin {
+  const { file, name } = mutation;
   const target = join(ROOT, file);
   return {
     name: "mutation",
     setup: (builder) => {
       let isApplied = false;
-      builder.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         if (path !== target) return undefined;
-        const text = await readFile(path, "utf8");
-        const parts = text.split(find);
-        if (parts.length !== 2)
-          throw new Error(`${name}: ${file} contains the code ${parts.length - 1} times, expected once`);
         isApplied = true;
-        return { contents: parts.join(replace), loader: "ts" as const };
+        return { contents: mutatedSource(mutation), loader: "ts" as const };
       });
       builder.onEnd(() => {
         if (!isApplied) throw new Error(`${name}: ${file} is not part of the simulator`);

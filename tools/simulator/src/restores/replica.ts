@@ -1,6 +1,6 @@
 import { openStore, type Store } from "@dister/store";
 import { backupStream, restoreBackup } from "@dister/store/internal";
-import { type LogEntry, NO_LOGGER } from "@dister/types/internal";
+import { type LogEntry, NO_LOGGER } from "@dister/types";
 import { countingScheduler } from "../simulation/counting-scheduler.ts";
 
 /** A backup file, with the time in its head. */

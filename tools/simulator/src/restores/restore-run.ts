@@ -1,15 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { encodeCommand, type Store } from "@dister/store";
 import { STATE_VERSION, startIndex } from "@dister/store/internal";
-import {
-  type Command,
-  ENTRY_KIND,
-  encodeMembership,
-  LOG_ID_RANDOM_SIZE,
-  type LogEntry,
-  membershipOf,
-  NEW_LEASE,
-} from "@dister/types/internal";
+import { type Command, ENTRY_KIND, type LogEntry } from "@dister/types";
+import { encodeMembership, LOG_ID_RANDOM_SIZE, membershipOf, NEW_LEASE } from "@dister/types/internal";
 import { Random } from "../simulation/random.ts";
 import { Violation } from "../simulation/violation.ts";
 import { afterCrash, type Backup, catchUp, fromBackup, openReplica, saveBackup } from "./replica.ts";

@@ -1,5 +1,6 @@
-import { follow, queueRoom, type Watches } from "@dister/model";
-import type { KvRecord, LogId, StateReader, WatchBatch, WatchEvent } from "@dister/types/internal";
+import { follow, queueRoom, type Watches } from "@dister/model/watches";
+import type { KvRecord, LogId, StateReader } from "@dister/types";
+import type { WatchBatch, WatchEvent } from "@dister/types/internal";
 import { Violation } from "../simulation/violation.ts";
 
 const ALL_KEYS = { target: { type: "prefix", name: "" }, previous: false } as const;

@@ -1,5 +1,6 @@
-import { RequestNumbers } from "@dister/model";
-import { type Member, type Membership, membershipOf, type NodeId, ROLE } from "@dister/types/internal";
+import { RequestNumbers } from "@dister/model/access";
+import { type Member, type Membership, type NodeId, ROLE } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { EventTriggers } from "../faults/event-triggers.ts";
 import { createInvariants, type Invariants } from "../invariants/all-invariants.ts";
 import { Facts } from "../invariants/facts.ts";

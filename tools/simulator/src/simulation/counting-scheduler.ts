@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Scheduler } from "@dister/types/internal";
+import type { Scheduler } from "@dister/types";
 
 const SLICES_PER_TURN = 100;
 

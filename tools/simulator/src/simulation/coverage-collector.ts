@@ -8,8 +8,8 @@ import {
   type Membership,
   type NodeId,
   type RaftMessage,
-  voterIds,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 import type { Facts } from "../invariants/facts.ts";
 import type { Invariant } from "../invariants/invariant.ts";
 import type { Coverage, CoverageGoal } from "./coverage.ts";

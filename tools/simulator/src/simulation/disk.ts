@@ -1,5 +1,5 @@
 import { type CrashChoice, MemoryFileSystem, SECTOR_BYTES } from "@dister/testing";
-import { DisterError, type FileHandle, type FileSystem } from "@dister/types/internal";
+import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
 import type { RunInProcess } from "./machine-clock.ts";
 import { processFiles } from "./process-files.ts";
 import type { Random } from "./random.ts";

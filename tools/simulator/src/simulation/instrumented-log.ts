@@ -1,12 +1,4 @@
-import type {
-  HardState,
-  LogCheck,
-  LogEntry,
-  LogPosition,
-  LogRecovery,
-  LogStore,
-  LogWrite,
-} from "@dister/types/internal";
+import type { HardState, LogCheck, LogEntry, LogPosition, LogRecovery, LogStore, LogWrite } from "@dister/types";
 
 /** Receives the calls to a log, and their completion. */
 export interface LogListener {

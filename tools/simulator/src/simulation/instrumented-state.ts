@@ -11,7 +11,7 @@ import type {
   SnapshotSink,
   SnapshotSource,
   StateMachine,
-} from "@dister/types/internal";
+} from "@dister/types";
 
 /** Content of the database, and its applied position. */
 export interface DatabaseImage {

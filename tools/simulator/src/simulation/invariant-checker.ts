@@ -9,7 +9,7 @@ import {
   type LogWrite,
   type NodeId,
   type RaftMessage,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { Invariant } from "../invariants/invariant.ts";
 import type { LogSummary } from "./log-model.ts";
 import type { Process } from "./process.ts";

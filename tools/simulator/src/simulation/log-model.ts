@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { HardState, LogEntry, LogPosition, LogWrite } from "@dister/types/internal";
+import type { HardState, LogEntry, LogPosition, LogWrite } from "@dister/types";
 
 /** Hash of the content of an entry, without index and term. */
 export function entryHash(entry: LogEntry): number {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 import type { Simulation } from "./simulation.ts";
 
 /** Shortest delay that still advances the simulated time: above its rounding errors, and far below all timeouts. */

@@ -11,9 +11,9 @@ import {
   type LogPosition,
   type Membership,
   NO_LOGGER,
-  NO_MEMBERSHIP,
   type NodeId,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { countingScheduler } from "./counting-scheduler.ts";
 import { MachineDisk } from "./disk.ts";
 import type { DatabaseImage } from "./instrumented-state.ts";

@@ -1,6 +1,6 @@
 import type { RaftNode } from "@dister/raft/internal";
 import { Gateway, LeaseKeeper, MemberAuthorizer, Peers } from "@dister/server/internal";
-import { type CommandOutcome, isDisterError, NO_LOGGER } from "@dister/types/internal";
+import { type CommandOutcome, isDisterError, NO_LOGGER } from "@dister/types";
 import type { Member, MemberParts, Process } from "./process.ts";
 import { type RpcRegistry, SimulatedRpc } from "./rpc.ts";
 

@@ -1,14 +1,14 @@
 import {
   type ChunksFrom,
   DisterError,
-  messagePort,
   type NodeId,
   type RaftMessage,
   type SnapshotOffer,
   type SnapshotReply,
   type Transport,
   type TransportReceiver,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { messagePort } from "@dister/types/internal";
 import type { Random } from "./random.ts";
 import type { Simulation } from "./simulation.ts";
 import { SnapshotStream } from "./snapshot-stream.ts";

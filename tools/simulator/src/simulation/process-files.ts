@@ -1,5 +1,5 @@
 import { inlineFiles } from "@dister/testing/internal";
-import { DisterError, type FileHandle, type FileSystem } from "@dister/types/internal";
+import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
 
 /**
  * File system for one process. It fails after the process has ended, so that pending operations cannot change files of

@@ -1,7 +1,7 @@
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
 import type { Gateway, LeaseKeeper, MemberAuthorizer } from "@dister/server/internal";
 import type { Store } from "@dister/store";
-import type { Clock, CommandOutcome, LogStore, StampedCommand, Transport } from "@dister/types/internal";
+import type { Clock, CommandOutcome, LogStore, StampedCommand, Transport } from "@dister/types";
 import { InstrumentedLog } from "./instrumented-log.ts";
 import { InstrumentedState, type StateListener } from "./instrumented-state.ts";
 import { LogModel, type LogSummary } from "./log-model.ts";

@@ -1,7 +1,6 @@
 import {
   type Clock,
   DisterError,
-  invariant,
   isDisterError,
   type NodeId,
   type NodeInfo,
@@ -10,7 +9,8 @@ import {
   ROLE,
   type RpcHandler,
   STATUS,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import type { Process } from "./process.ts";
 
 const PORTS = { raft: 1, repl: 2, api: 3 };

@@ -1,5 +1,6 @@
 import type { LogTuning } from "@dister/log";
-import type { CompactionOptions, RaftOptions } from "@dister/raft/internal";
+import type { CompactionOptions } from "@dister/raft";
+import type { RaftOptions } from "@dister/raft/internal";
 import { Random } from "./random.ts";
 
 /** Focus of the faults of a run. Runs with all kinds of faults rarely reach complex situations. */

@@ -7,7 +7,7 @@ import { replaceFile } from "@dister/certificates";
 import type { Client } from "@dister/client";
 import { publishedKeys } from "@dister/deploy";
 import { keyDirectories, keyFileName, keyFiles, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
-import { assertPrivatePath, onDisk } from "@dister/types/internal/system";
+import { assertPrivatePath, onDisk } from "@dister/types/internal/files";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError, usageError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";

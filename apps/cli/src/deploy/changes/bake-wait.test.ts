@@ -1,5 +1,6 @@
 import type { Client } from "@dister/client";
-import { NO_VERSION, type Plan } from "@dister/deploy";
+import type { Plan } from "@dister/deploy";
+import { NO_VERSION } from "@dister/deploy/internal/browser";
 import { deployKeys } from "@dister/model/deploys";
 import { expect, test } from "vitest";
 import { EXIT } from "../../terminal/exit-code.ts";

@@ -11,7 +11,7 @@ import {
   versionText,
   type WaitOptions,
 } from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
+import { commandLine } from "@dister/model/text";
 import { EXIT, type ExitCode } from "../../terminal/exit-code.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";

@@ -2,27 +2,22 @@
 
 import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
-import type {
-  Change,
-  ChangeSettings,
-  DeployResult,
-  FollowOptions,
-  OperationOptions,
-  Plan,
-  RolloutProgress,
-  VerifiedStage,
-} from "@dister/deploy";
+import type { Change, DeployResult, Plan, RolloutProgress, VerifiedStage } from "@dister/deploy";
 import {
+  type ChangeSettings,
   type Content,
+  type FollowOptions,
   NO_VERSION,
+  type OperationOptions,
   outcomeOf,
   type Retry,
   versionText,
   withoutRepeats,
 } from "@dister/deploy/internal/browser";
-import { commandLine, formatDuration, shellQuoted, type Variables } from "@dister/model";
+import type { Variables } from "@dister/model/environment";
+import { commandLine, formatDuration, shellQuoted } from "@dister/model/text";
 import { shellCommand, startTree } from "@dister/supervisor/internal/processes";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { clientName } from "../../session/connection.ts";
 import type { Session } from "../../session/session.ts";
 import { EXIT } from "../../terminal/exit-code.ts";

@@ -1,8 +1,8 @@
 // The commands that change an application, or show it.
 
 import { CHANGE_SETTINGS, PROCESS_SETTINGS, PROCESS_TYPE, readSetting } from "@dister/deploy/internal/browser";
-import { variableProblem } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
+import { variableProblem } from "@dister/model/environment";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../../kv/hidden.ts";
 import { readInteger, readNonEmpty, readPath, repeatable } from "../../session/arguments.ts";

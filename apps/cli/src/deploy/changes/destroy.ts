@@ -2,9 +2,10 @@
 
 import type { Client } from "@dister/client";
 import { namesText, type RunningInstance, readWithLists, versionText } from "@dister/deploy/internal/browser";
-import { commandLine, countText, publicKeyKey } from "@dister/model";
 import { deployKeys, serviceOfProcess } from "@dister/model/deploys";
-import { DisterError } from "@dister/types/internal";
+import { publicKeyKey } from "@dister/model/environment";
+import { commandLine, countText } from "@dister/model/text";
+import { DisterError } from "@dister/types";
 import { deletePrefix } from "../../kv/delete-prefix.ts";
 import { isRoot } from "../../machine/system.ts";
 import type { Session } from "../../session/session.ts";

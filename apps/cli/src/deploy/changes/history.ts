@@ -2,7 +2,7 @@
 
 import type { Client } from "@dister/client";
 import * as deploy from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
+import { commandLine } from "@dister/model/text";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError, conflictError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";

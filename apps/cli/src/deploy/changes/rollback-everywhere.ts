@@ -1,7 +1,7 @@
 // `dister rollback --local` for all hosts. It needs no node.
 
 import type { Destination, Following } from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
+import { commandLine } from "@dister/model/text";
 import { askRemote, failureLine, noHost } from "../../ssh/ssh.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError } from "../../terminal/failure.ts";

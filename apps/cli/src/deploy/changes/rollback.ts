@@ -11,7 +11,7 @@ import {
   type RollbackResult,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { commandLine, shellQuoted } from "@dister/model";
+import { commandLine, shellQuoted } from "@dister/model/text";
 import { stateDirectory } from "../../files/state-directory.ts";
 import { isRoot } from "../../machine/system.ts";
 import type { Session } from "../../session/session.ts";

@@ -1,6 +1,7 @@
 // What `dister env import` tells a user about a file: how to get the values that the program had, and which ones to seal.
 
-import { shellQuoted, type Variables } from "@dister/model";
+import type { Variables } from "@dister/model/environment";
+import { shellQuoted } from "@dister/model/text";
 
 /** For each common loader, a command that prints as JSON what the loader reads from a file. */
 export const LOADERS = {

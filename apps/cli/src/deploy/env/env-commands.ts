@@ -1,7 +1,7 @@
 // The commands that show or change the variables of a service.
 
 import { existsSync } from "node:fs";
-import { variableProblem } from "@dister/model";
+import { variableProblem } from "@dister/model/environment";
 import { type Command, InvalidArgumentError } from "commander";
 import { SHOW_VALUES } from "../../kv/hidden.ts";
 import { accumulating } from "../../session/arguments.ts";

@@ -3,7 +3,6 @@
 import type { Client } from "@dister/client";
 import { NO_VERSION, purge, readApplication, type Version, versionText } from "@dister/deploy/internal/browser";
 import {
-  countText,
   disputedLines,
   isSealed,
   parseEnvironment,
@@ -11,7 +10,8 @@ import {
   RELEASE_VARIABLE,
   sortedVariables,
   type Variables,
-} from "@dister/model";
+} from "@dister/model/environment";
+import { countText } from "@dister/model/text";
 import { keyDirectories, openVariables } from "@dister/secrets";
 import { COPIES_REMAIN } from "../../kv/purge.ts";
 import type { Session } from "../../session/session.ts";

@@ -2,8 +2,9 @@
 
 import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { publishedKeys, readApplication } from "@dister/deploy";
-import { parseSealed, publicKeyKey } from "@dister/model";
+import { publishedKeys } from "@dister/deploy";
+import { readApplication } from "@dister/deploy/internal/browser";
+import { parseSealed, publicKeyKey } from "@dister/model/environment";
 import {
   createPrivateKey,
   keyDirectories,
@@ -12,7 +13,7 @@ import {
   publicKeyOf,
   SYSTEM_KEY_DIRECTORY,
 } from "@dister/secrets";
-import { onDisk } from "@dister/types/internal/system";
+import { onDisk } from "@dister/types/internal/files";
 import type { Command } from "commander";
 import { filled } from "../../session/arguments.ts";
 import { examples } from "../../session/help.ts";

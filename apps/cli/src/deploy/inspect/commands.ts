@@ -1,6 +1,6 @@
 // `exec` and `logs`: the commands that look into a running application.
 
-import { parseDuration } from "@dister/model";
+import { parseDuration } from "@dister/model/text";
 import { type Command, InvalidArgumentError } from "commander";
 import { readInteger, readNonEmpty } from "../../session/arguments.ts";
 import { examples } from "../../session/help.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
 import { isRoot } from "../../machine/system.ts";
 import type { Project } from "../../session/session.ts";
 import { usageError } from "../../terminal/failure.ts";

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { realpathSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { COMMIT_HASH, type Code, hashOf } from "@dister/deploy/internal/browser";
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { usesCommit } from "@dister/supervisor/internal/reports";
 import { withoutCredentials } from "../../terminal/credentials.ts";
 import { refused, usageError } from "../../terminal/failure.ts";

@@ -2,7 +2,7 @@
 
 import { constants, existsSync, lstatSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { pathProblem } from "@dister/types/internal/system";
+import { pathProblem } from "@dister/types/internal/files";
 import { readValue } from "../../kv/value.ts";
 import { isRoot } from "../../machine/system.ts";
 import type { Project } from "../../session/session.ts";

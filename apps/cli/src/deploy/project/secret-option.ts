@@ -1,6 +1,6 @@
 // `--secret`, which names the variables whose values are sealed.
 
-import { variableProblem } from "@dister/model";
+import { variableProblem } from "@dister/model/environment";
 import { InvalidArgumentError, Option } from "commander";
 import { accumulating } from "../../session/arguments.ts";
 import type { Io } from "../../terminal/io.ts";

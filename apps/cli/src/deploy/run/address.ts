@@ -4,11 +4,12 @@
 import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
 import type { InstanceAddress, OwnMachine, Protocol, StateKeeper } from "@dister/deploy/internal/instance";
-import { isLoopback, retry } from "@dister/model";
+import { retry } from "@dister/model/scheduling";
 import { claimPort, HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "@dister/supervisor";
 import { PROXY_PORTS } from "@dister/supervisor/internal";
-import { DisterError, isDisterError, writtenAddress } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { DisterError, isDisterError } from "@dister/types";
+import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
+import { systemClock, systemRng } from "@dister/types/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../units/run-request.ts";
 
 /** The options of `dister run`, and what its port speaks. */

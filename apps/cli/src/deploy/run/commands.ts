@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import { PROCESS_SETTINGS, PROCESS_TYPE, PROCESS_TYPE_RULE, RELEASE_SETTINGS } from "@dister/deploy/internal/browser";
-import { LIMITS, SERVICE_NAME } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { SERVICE_NAME } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { isRoot } from "../../machine/system.ts";
 import {

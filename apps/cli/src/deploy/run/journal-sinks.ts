@@ -3,7 +3,7 @@
 
 import { connect } from "node:net";
 import { isJournalStream } from "@dister/daemon/internal";
-import { RELEASE_VARIABLE } from "@dister/model";
+import { RELEASE_VARIABLE } from "@dister/model/environment";
 import { type LauncherOptions, type LineSink, lossySink, type ProcessSpec } from "@dister/supervisor";
 import type { Io } from "../../terminal/io.ts";
 

@@ -17,13 +17,13 @@ import {
   SupervisedInstance,
   statePath,
 } from "@dister/deploy/internal/instance";
-import { durationText, releasePart } from "@dister/model";
-import { RUN_VARIABLE, type RunInstance, serviceOfProcess } from "@dister/model/deploys";
+import { RUN_VARIABLE, type RunInstance, releasePart, serviceOfProcess } from "@dister/model/deploys";
+import { durationText } from "@dister/model/text";
 import { keyDirectories, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/internal/processes";
-import { DisterError } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { DisterError } from "@dister/types";
+import { systemClock, systemRng } from "@dister/types/system";
 import { stateDirectory } from "../../files/state-directory.ts";
 import { currentDirectory } from "../../machine/linux-process.ts";
 import { DAY_MS } from "../../session/arguments.ts";

@@ -9,9 +9,9 @@ import {
   isSupervised,
   readApplication,
 } from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
 import { processOfService } from "@dister/model/deploys";
-import { isDisterError, type NodeProblem } from "@dister/types/internal";
+import { commandLine } from "@dister/model/text";
+import { isDisterError, type NodeProblem } from "@dister/types";
 import { refused } from "../../terminal/failure.ts";
 
 /** The number of applications that are read concurrently, with four calls each. */

@@ -3,8 +3,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import { countText, durationText } from "@dister/model";
 import { serviceOfProcess } from "@dister/model/deploys";
+import { countText, durationText } from "@dister/model/text";
 import type { Drain } from "../../session/applications.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import type { Reply } from "../../terminal/output.ts";

@@ -12,8 +12,8 @@ import {
   scaledCount,
   type Totals,
 } from "@dister/deploy/internal/browser";
-import { bytesText, commandLine, durationText, numberText } from "@dister/model";
-import { DisterError } from "@dister/types/internal";
+import { bytesText, commandLine, durationText, numberText } from "@dister/model/text";
+import { DisterError } from "@dister/types";
 import type { Reply } from "../../terminal/output.ts";
 import type { Column } from "../../terminal/table.ts";
 import { tableReply } from "../../terminal/table-reply.ts";

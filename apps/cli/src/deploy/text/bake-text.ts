@@ -14,7 +14,7 @@ import {
   recordedCommand,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { commandLine, countText, durationText, numberText } from "@dister/model";
+import { commandLine, countText, durationText, numberText } from "@dister/model/text";
 import { printable } from "../../terminal/table.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";
 import { anomalyLines, routeTable, totalsLines } from "./traffic-text.ts";

@@ -8,7 +8,8 @@ import {
   outcomeOf,
   type Version,
 } from "@dister/deploy/internal/browser";
-import { countText, isSealed, unsealedNames } from "@dister/model";
+import { isSealed, unsealedNames } from "@dister/model/environment";
+import { countText } from "@dister/model/text";
 import { EXIT } from "../../terminal/exit-code.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";

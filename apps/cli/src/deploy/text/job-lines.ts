@@ -1,5 +1,5 @@
 import type { ReleaseJob } from "@dister/deploy/internal/browser";
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { plainLine, printable } from "../../terminal/table.ts";
 
 /** Turns repeated looks at the last lines of commands on other machines into the lines that are new. */

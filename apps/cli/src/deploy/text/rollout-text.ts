@@ -17,8 +17,8 @@ import {
   summaryOf,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { commandLine, countText, durationText, formatDuration } from "@dister/model";
-import { writtenAddress } from "@dister/types/internal";
+import { commandLine, countText, durationText, formatDuration } from "@dister/model/text";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import { printable, simpleTable } from "../../terminal/table.ts";
 import { timeText } from "../../terminal/units.ts";
 import { bakeText } from "./bake-text.ts";

@@ -1,6 +1,6 @@
 import type { Plan } from "@dister/deploy";
 import { OLD_PAGES_MS } from "@dister/deploy/internal/browser";
-import { durationText } from "@dister/model";
+import { durationText } from "@dister/model/text";
 
 const RECREATE =
   "strategy: recreate (all old processes stop first, and requests wait; a failure is not rolled back automatically)";

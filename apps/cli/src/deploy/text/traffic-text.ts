@@ -7,7 +7,7 @@ import {
   type Summary,
   type Totals,
 } from "@dister/deploy/internal/browser";
-import { countText, numberText } from "@dister/model";
+import { countText, numberText } from "@dister/model/text";
 import { formatTable, printable } from "../../terminal/table.ts";
 
 /** The most routes or anomalies in one list. */

@@ -12,8 +12,8 @@ import {
   settingChanges,
   strategyOf,
 } from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
+import { commandLine } from "@dister/model/text";
 import { setupError } from "../../machine/machine.ts";
 import { printable } from "../../terminal/table.ts";
 

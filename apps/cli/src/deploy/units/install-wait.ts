@@ -11,8 +11,8 @@ import {
   readApplication,
   releaseJobOf,
 } from "@dister/deploy/internal/browser";
-import { commandLine } from "@dister/model";
 import { serviceOfProcess } from "@dister/model/deploys";
+import { commandLine } from "@dister/model/text";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 import { isInUnit } from "../../machine/linux-process.ts";
 import { setupError } from "../../machine/machine.ts";

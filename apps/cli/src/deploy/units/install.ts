@@ -1,19 +1,18 @@
 // `dister run --install` and `--uninstall`.
 
 import { dirname, resolve } from "node:path";
+import { deploy, retryReleaseCommand, timeLimitsOf } from "@dister/deploy";
 import {
   DEFAULT_RELEASE_TIMEOUT_MS,
-  deploy,
   readApplication,
-  retryReleaseCommand,
   type Settings,
-  timeLimitsOf,
   type Version,
-} from "@dister/deploy";
-import { commandLine, durationText, isLoopback } from "@dister/model";
+} from "@dister/deploy/internal/browser";
 import { serviceOfProcess } from "@dister/model/deploys";
+import { commandLine, durationText } from "@dister/model/text";
 import { keyFiles, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
+import { isLoopback } from "@dister/types/internal/addresses";
 import type { Account } from "../../machine/as-user.ts";
 import { lastingPath } from "../../machine/lasting-path.ts";
 import { assertUsable, currentDirectory } from "../../machine/linux-process.ts";

@@ -2,7 +2,7 @@
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { onDisk } from "@dister/types/internal/system";
+import { onDisk } from "@dister/types/internal/files";
 import { exists, readText } from "../../files/files.ts";
 import { runAsUser, runOnTerminal } from "../../machine/as-user.ts";
 import { isRoot, System } from "../../machine/system.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Client } from "@dister/client";
 import { serviceOfProcess, WEB } from "@dister/model/deploys";
-import { onDisk } from "@dister/types/internal/system";
+import { onDisk } from "@dister/types/internal/files";
 import { exists, readText } from "../../files/files.ts";
 import { Machine, setupError } from "../../machine/machine.ts";
 import { hasSystemd, isRoot, System } from "../../machine/system.ts";

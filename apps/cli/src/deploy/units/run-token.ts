@@ -2,7 +2,8 @@
 
 import type { Client } from "@dister/client";
 import { deployKeys, grantedPrefixes } from "@dister/model/deploys";
-import { isDisterError, LIMITS, type Right, type Rule } from "@dister/types/internal";
+import { isDisterError, LIMITS } from "@dister/types";
+import type { Right, Rule } from "@dister/types/internal";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError } from "../../terminal/failure.ts";
 import { runRule } from "../access/run-rules.ts";

@@ -3,9 +3,9 @@
 
 import { chmodSync, chownSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { parseSealed, type Variables } from "@dister/model";
+import { parseSealed, type Variables } from "@dister/model/environment";
 import { keyFileName, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
-import { onDisk } from "@dister/types/internal/system";
+import { onDisk } from "@dister/types/internal/files";
 import { exists, readText } from "../../files/files.ts";
 import { setupError } from "../../machine/machine.ts";
 import { System } from "../../machine/system.ts";

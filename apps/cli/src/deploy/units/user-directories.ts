@@ -3,7 +3,7 @@
 
 import { chmodSync, lchownSync, lstatSync, mkdirSync, rmdirSync, type Stats } from "node:fs";
 import { dirname } from "node:path";
-import { onDisk, pathProblem } from "@dister/types/internal/system";
+import { onDisk, pathProblem } from "@dister/types/internal/files";
 import type { Account } from "../../machine/as-user.ts";
 import type { System } from "../../machine/system.ts";
 import { EMPTY_DIRECTORY } from "../scripts/index.ts";

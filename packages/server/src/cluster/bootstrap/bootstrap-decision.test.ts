@@ -1,5 +1,6 @@
 import { initialMembersLost, isBootstrapped } from "@dister/raft/internal/identity";
-import { DEFAULT_PORTS, membershipOf, type NodeInfo, ROLE } from "@dister/types/internal";
+import { type NodeInfo, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import type { InitialMemberState } from "../../peers/member-messages.ts";

@@ -1,5 +1,5 @@
 import type { BootstrapProposal } from "@dister/raft/internal/identity";
-import type { ClusterId, NodeId, NodeInfo } from "@dister/types/internal";
+import type { ClusterId, NodeId, NodeInfo } from "@dister/types";
 import type { InitialMemberState } from "../../peers/member-messages.ts";
 import { addressKey, helloAddressOf } from "../discovery/peer-address.ts";
 

@@ -1,21 +1,23 @@
-import type { BootstrapProposal, IdentityFile } from "@dister/raft/internal/identity";
-import { initialMembersLost, isBootstrapped } from "@dister/raft/internal/identity";
+import {
+  type BootstrapProposal,
+  type IdentityFile,
+  initialMembersLost,
+  isBootstrapped,
+} from "@dister/raft/internal/identity";
 import {
   type Clock,
   DisterError,
-  drawHexId,
   isDisterError,
   type Logger,
   type Member,
   type Membership,
-  membershipOf,
   type NodeId,
   type NodeInfo,
-  parseMembership,
   type Rng,
   ROLE,
   type Timer,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { drawHexId, membershipOf, parseMembership } from "@dister/types/internal";
 import { type HostStats, onlyAddress } from "../../metrics/host-stats.ts";
 import type { InitialMemberState } from "../../peers/member-messages.ts";
 import { type Peers, replies } from "../../peers/peers.ts";

@@ -1,6 +1,6 @@
 import { IdentityFile } from "@dister/raft/internal/identity";
 import { ManualClock, MemoryFileSystem, SeededRng } from "@dister/testing";
-import { NO_LOGGER, type NodeInfo, RAFT_ROLE } from "@dister/types/internal";
+import { NO_LOGGER, type NodeInfo, RAFT_ROLE } from "@dister/types";
 import { beforeEach, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import type { KnownPeer } from "../discovery/peer-directory.ts";

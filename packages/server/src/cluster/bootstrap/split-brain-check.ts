@@ -1,5 +1,5 @@
 import type { IdentityFile } from "@dister/raft/internal/identity";
-import { type Clock, type Logger, type NodeInfo, RAFT_ROLE, type Timer } from "@dister/types/internal";
+import { type Clock, type Logger, type NodeInfo, RAFT_ROLE, type Timer } from "@dister/types";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { OtherClusters } from "../discovery/other-clusters.ts";
 import { addressKey, helloAddressOf } from "../discovery/peer-address.ts";

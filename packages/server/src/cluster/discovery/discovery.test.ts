@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError, NO_LOGGER, type PeerAddress, type PeerRpc, ROLE, type Transport } from "@dister/types/internal";
+import { DisterError, NO_LOGGER, type PeerAddress, type PeerRpc, ROLE, type Transport } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { peersOver } from "../../../test/peers-over.ts";

@@ -7,9 +7,10 @@ import {
   type NodeInfo,
   ROLE,
   type Timer,
-  untilTick,
-} from "@dister/types/internal";
-import { NodeInfosSchema, parseOrThrow } from "@dister/types/internal/schemas";
+} from "@dister/types";
+import { parseOrThrow } from "@dister/types/internal/schemas";
+import { untilTick } from "@dister/types/internal/timers";
+import { NodeInfosSchema } from "../../peers/member-messages.ts";
 import { type Peers, replies } from "../../peers/peers.ts";
 import type { Self } from "../identity/self.ts";
 import { HelloRound } from "./hello-round.ts";

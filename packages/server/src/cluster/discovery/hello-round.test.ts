@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
-import { DisterError, type NodeInfo } from "@dister/types/internal";
+import { DisterError, type NodeInfo } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { HelloRound } from "./hello-round.ts";
 

@@ -1,4 +1,4 @@
-import { type Clock, isDisterError, type NodeId, type NodeInfo, ROLE } from "@dister/types/internal";
+import { type Clock, isDisterError, type NodeId, type NodeInfo, ROLE } from "@dister/types";
 import { addressKey, type HelloAddress } from "./peer-address.ts";
 
 /** Shortest and longest time between two hellos to one address, in milliseconds. */

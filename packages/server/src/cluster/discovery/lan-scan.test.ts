@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type Logger, NO_LOGGER } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { InterfaceAddress } from "./host-network.ts";
 import { LanScan } from "./lan-scan.ts";

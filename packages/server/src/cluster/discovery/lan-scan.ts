@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from "@dister/types/internal";
+import type { Clock, Logger, Timer } from "@dister/types";
 import type { HostNetwork } from "./host-network.ts";
 import { type ScanNetwork, scanNetworks, scanTargets } from "./scan-targets.ts";
 

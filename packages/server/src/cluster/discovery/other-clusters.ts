@@ -1,4 +1,4 @@
-import { type Clock, type ClusterId, LIMITS, type Logger, type NodeId, type NodeInfo } from "@dister/types/internal";
+import { type Clock, type ClusterId, LIMITS, type Logger, type NodeId, type NodeInfo } from "@dister/types";
 import type { Self } from "../identity/self.ts";
 import { addressKey, helloAddressOf } from "./peer-address.ts";
 

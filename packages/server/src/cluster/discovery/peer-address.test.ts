@@ -1,4 +1,5 @@
-import { DEFAULT_PORTS, isDisterError } from "@dister/types/internal";
+import { isDisterError } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { parsePeerAddress } from "./peer-address.ts";
 

@@ -1,12 +1,8 @@
 import { isIPv6 } from "node:net";
-import {
-  checkString,
-  DEFAULT_PORTS,
-  DisterError,
-  type NodeInfo,
-  type PeerAddress,
-  writtenAddress,
-} from "@dister/types/internal";
+import { DisterError, type NodeInfo, type PeerAddress } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
+import { checkString } from "@dister/types/internal/arguments";
 
 /** The address to which a node sends a hello, the first message by which two nodes introduce themselves. */
 export interface HelloAddress {

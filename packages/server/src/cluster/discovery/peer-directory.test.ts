@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { DEFAULT_PORTS, type Member, type NodeInfo, type PeerAddress, type Transport } from "@dister/types/internal";
+import type { Member, NodeInfo, PeerAddress, Transport } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { PeerDirectory } from "./peer-directory.ts";

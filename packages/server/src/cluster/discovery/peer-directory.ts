@@ -8,7 +8,7 @@ import {
   type Ports,
   ROLE,
   type Transport,
-} from "@dister/types/internal";
+} from "@dister/types";
 import type { OtherClusters } from "./other-clusters.ts";
 import { addressOf } from "./peer-address.ts";
 import { PeerRoute } from "./peer-route.ts";

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
-import { type Logger, NO_LOGGER } from "@dister/types/internal";
+import { type Logger, NO_LOGGER } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { HelloAddress } from "./peer-address.ts";
 import { PeerNames } from "./peer-names.ts";

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { type Clock, LIMITS, type Logger } from "@dister/types/internal";
+import { type Clock, LIMITS, type Logger } from "@dister/types";
 import type { HostNetwork } from "./host-network.ts";
 import { addressKey, type HelloAddress } from "./peer-address.ts";
 

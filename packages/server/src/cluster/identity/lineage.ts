@@ -1,6 +1,7 @@
 // A lineage is a cluster, and all clusters that are restored or recovered from its data. Their ids start with the same digits, so
 // every handshake and every backup already shows the lineage.
-import { type ClusterId, drawHexId, type Rng } from "@dister/types/internal";
+import type { ClusterId, Rng } from "@dister/types";
+import { drawHexId } from "@dister/types/internal";
 
 /** Half of the 16 hexadecimal digits of an id. */
 const LINEAGE_DIGITS = 8;

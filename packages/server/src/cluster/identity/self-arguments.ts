@@ -1,21 +1,17 @@
 // Checks the arguments of `Self`, and adds their defaults. Everything here throws `DISTER_ERR_INVALID`.
 import { hostname } from "node:os";
-import { STATE_VERSION } from "@dister/store/internal/any-role";
+import { STATE_VERSION } from "@dister/store/internal";
+import { type Optional, type Ports, type Rng, ROLE, type Role } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import {
   accepts,
   CONTRACT_CHECKS,
   checkOneOf,
   checkPort,
   checkPorts,
-  DEFAULT_PORTS,
-  type Optional,
-  type Ports,
-  type Rng,
-  ROLE,
-  type Role,
   withDefaults,
-} from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
+} from "@dister/types/internal/arguments";
+import { systemRng } from "@dister/types/system";
 
 /** What a node says about itself, besides its identity. */
 export interface SelfDetails {

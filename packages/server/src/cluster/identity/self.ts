@@ -1,10 +1,6 @@
 import type { IdentityFile } from "@dister/raft/internal/identity";
 import {
   type ClusterId,
-  CONTRACT_CHECKS,
-  checkFunction,
-  checkMethods,
-  drawHexId,
   entryLogId,
   type LogStore,
   type NodeInfo,
@@ -15,8 +11,9 @@ import {
   type Role,
   STATUS,
   type StateReader,
-  withDefaults,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { drawHexId } from "@dister/types/internal";
+import { CONTRACT_CHECKS, checkFunction, checkMethods, withDefaults } from "@dister/types/internal/arguments";
 import { checkBoundPorts, completeSelfParts, type SelfDetails } from "./self-arguments.ts";
 
 /** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */

@@ -1,4 +1,4 @@
-import { DisterError, type NodeId, type NodeInfo, type PeerAddress } from "@dister/types/internal";
+import { DisterError, type NodeId, type NodeInfo, type PeerAddress } from "@dister/types";
 import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";

@@ -1,5 +1,6 @@
-import { tokenOfNode } from "@dister/model";
-import { type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName } from "@dister/types/internal";
+import { type Logger, type Member, type NodeId, type NodeInfo, ROLE } from "@dister/types";
+import { roleName } from "../../peers/role-names.ts";
+import { tokenOfNode } from "./node-token.ts";
 import type { NameRecords } from "./renaming.ts";
 
 /**

@@ -1,14 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
-import {
-  DEFAULT_PORTS,
-  DisterError,
-  type Member,
-  NO_LOGGER,
-  type PeerAddress,
-  type PeerRpc,
-  type Transport,
-} from "@dister/types/internal";
+import { DisterError, type Member, NO_LOGGER, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { peersOver } from "../../../test/peers-over.ts";

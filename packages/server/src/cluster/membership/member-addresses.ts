@@ -1,13 +1,5 @@
-import {
-  type Clock,
-  isOwnMachine,
-  type Logger,
-  type Member,
-  type Membership,
-  type NodeId,
-  type PeerAddress,
-  type Ports,
-} from "@dister/types/internal";
+import type { Clock, Logger, Member, Membership, NodeId, PeerAddress, Ports } from "@dister/types";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import { type HostStats, onlyAddress } from "../../metrics/host-stats.ts";
 import { type Peers, replies } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";

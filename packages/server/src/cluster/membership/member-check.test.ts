@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError, type Membership, membershipOf, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types/internal";
+import { DisterError, type Membership, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { MemberCheck } from "./member-check.ts";

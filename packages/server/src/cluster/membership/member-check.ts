@@ -1,4 +1,4 @@
-import type { Clock, Logger, Membership, NodeId } from "@dister/types/internal";
+import type { Clock, Logger, Membership, NodeId } from "@dister/types";
 import { type Peers, replies } from "../../peers/peers.ts";
 
 /** Time for which a result is valid, in milliseconds. */

@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { DEFAULT_PORTS, type Member, membershipOf, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types/internal";
+import { type Member, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, membershipOf } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { MembershipManager } from "./membership-manager.ts";

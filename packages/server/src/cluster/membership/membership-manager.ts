@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import type { CoreStatus, RaftNode } from "@dister/raft/internal";
-import { answering, MembershipChanges, withMember, withoutMember } from "@dister/raft/internal";
+import {
+  answering,
+  type CoreStatus,
+  MembershipChanges,
+  type RaftNode,
+  withMember,
+  withoutMember,
+} from "@dister/raft/internal";
 import {
   type Clock,
   type Command,
@@ -13,12 +19,11 @@ import {
   type NodeInfo,
   ROLE,
   type StateMachine,
-  stateVersionOf,
   type Timer,
   type Transport,
-  untilTick,
-  voterIds,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { stateVersionOf, voterIds } from "@dister/types/internal";
+import { untilTick } from "@dister/types/internal/timers";
 import type { HostStats } from "../../metrics/host-stats.ts";
 import type { MembersView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";

@@ -1,6 +1,6 @@
-import type { CoreStatus } from "@dister/raft/internal";
-import { answering } from "@dister/raft/internal";
-import { type Member, type Membership, membershipOf, type NodeInfo, ROLE, type Role } from "@dister/types/internal";
+import { answering, type CoreStatus } from "@dister/raft/internal";
+import { type Member, type Membership, type NodeInfo, ROLE, type Role } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import {

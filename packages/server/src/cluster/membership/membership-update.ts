@@ -1,19 +1,15 @@
-import type { CoreStatus } from "@dister/raft/internal";
-import { learnersCaughtUp, quorumOf, withMember } from "@dister/raft/internal";
+import { type CoreStatus, learnersCaughtUp, quorumOf, withMember } from "@dister/raft/internal";
 import {
   type Command,
   DisterError,
   type Member,
   type Membership,
-  membershipOf,
   type NodeId,
   type NodeInfo,
   type PeerAddress,
   ROLE,
-  stateVersionOf,
-  voterIds,
-  withMembers,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { membershipOf, stateVersionOf, voterIds, withMembers } from "@dister/types/internal";
 import { type NameRecords, renameObstacle } from "./renaming.ts";
 import { decideAdmission, demotableVoters, isNamesake, type Liveness } from "./replacement.ts";
 import { roleChanges } from "./role-change.ts";

@@ -1,13 +1,6 @@
 import { type CoreStatus, learnersCaughtUp } from "@dister/raft/internal";
-import {
-  DisterError,
-  LIMITS,
-  type Logger,
-  type Membership,
-  type NodeInfo,
-  ROLE,
-  stateVersionOf,
-} from "@dister/types/internal";
+import { DisterError, LIMITS, type Logger, type Membership, type NodeInfo, ROLE } from "@dister/types";
+import { stateVersionOf } from "@dister/types/internal";
 import type { Peers } from "../../peers/peers.ts";
 import { memberOf } from "../bootstrap/formation.ts";
 import { addressKey, addressOf, helloAddressOf } from "../discovery/peer-address.ts";

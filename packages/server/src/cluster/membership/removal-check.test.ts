@@ -1,6 +1,6 @@
 import type { CoreStatus } from "@dister/raft/internal";
 import { ManualClock } from "@dister/testing";
-import { type Membership, NO_LOGGER } from "@dister/types/internal";
+import { type Membership, NO_LOGGER } from "@dister/types";
 import { expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { RemovalCheck } from "./removal-check.ts";

@@ -1,5 +1,5 @@
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
-import { type Clock, type Logger, type NodeInfo, RAFT_ROLE } from "@dister/types/internal";
+import { type Clock, type Logger, type NodeInfo, RAFT_ROLE } from "@dister/types";
 import { type Peers, replies } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";

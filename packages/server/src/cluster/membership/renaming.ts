@@ -1,6 +1,7 @@
 // The one rule for when `Name` renames a node, for members and for client nodes (docs/reference/configuration.md).
-import { tokenOfNode } from "@dister/model";
-import type { Membership, NodeId, StateReader } from "@dister/types/internal";
+
+import type { Membership, NodeId, StateReader } from "@dister/types";
+import { tokenOfNode } from "./node-token.ts";
 
 /** The records that refer to a node by its name. */
 export type NameRecords = Pick<StateReader, "access" | "machine">;

@@ -1,6 +1,7 @@
 // The rules for when a voter loses its vote, and when a newcomer gets one (docs/guides/members.md). A node is known by its id, so a
 // machine that has lost its data returns as a newcomer. Its former id would count toward the majority forever if it kept its vote.
-import { type Member, type Membership, type NodeId, type PeerAddress, ROLE, voterIds } from "@dister/types/internal";
+import { type Member, type Membership, type NodeId, type PeerAddress, ROLE } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 
 /** How long a member must be silent before it counts as gone, in milliseconds. */
 export const SILENT_MS = 60_000;

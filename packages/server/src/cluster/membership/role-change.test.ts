@@ -1,4 +1,5 @@
-import { type Member, membershipOf, ROLE, type Role } from "@dister/types/internal";
+import { type Member, ROLE, type Role } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { type RoleFacts, roleChanges, stayingVoters } from "./role-change.ts";
 

@@ -1,6 +1,5 @@
 import { quorumOf } from "@dister/raft/internal";
-import type { Member, Membership, NodeId, NodeInfo, Role } from "@dister/types/internal";
-import { ROLE } from "@dister/types/internal";
+import { type Member, type Membership, type NodeId, type NodeInfo, ROLE, type Role } from "@dister/types";
 
 /** The leader's information about the roles of nodes. */
 export interface RoleFacts {

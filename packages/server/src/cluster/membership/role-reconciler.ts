@@ -1,5 +1,5 @@
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
-import type { CommandOutcome, Logger, NodeId } from "@dister/types/internal";
+import type { CommandOutcome, Logger, NodeId } from "@dister/types";
 import { type RoleFacts, roleChanges, stayingVoters } from "./role-change.ts";
 
 type RaftView = Pick<CoreStatus, "membership" | "progress" | "transferring">;

@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { type Member, membershipOf, type StateDigest } from "@dister/types/internal";
+import type { Member } from "@dister/types";
+import { membershipOf, type StateDigest } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { COMPARE_MS, REQUEST_MS, StateComparison } from "./state-comparison.ts";

@@ -8,10 +8,10 @@ import {
   logIdIndex,
   type Membership,
   type NodeId,
-  type StateDigest,
   type StateReader,
   type Timer,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { StateDigest } from "@dister/types/internal";
 import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */

@@ -1,6 +1,5 @@
-import type { CoreStatus } from "@dister/raft/internal";
-import { hasCaughtUp } from "@dister/raft/internal";
-import type { NodeId, NodeInfo } from "@dister/types/internal";
+import { type CoreStatus, hasCaughtUp } from "@dister/raft/internal";
+import type { NodeId, NodeInfo } from "@dister/types";
 
 type RaftView = Pick<CoreStatus, "id" | "membership" | "progress" | "lastIndex">;
 

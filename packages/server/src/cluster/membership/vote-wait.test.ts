@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { type Member, type Membership, membershipOf, ROLE } from "@dister/types/internal";
+import { type Member, type Membership, ROLE } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { VoteWait } from "./vote-wait.ts";
 

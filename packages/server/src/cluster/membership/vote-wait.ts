@@ -1,4 +1,5 @@
-import { type Clock, type Member, type Membership, type NodeId, voterIds } from "@dister/types/internal";
+import type { Clock, Member, Membership, NodeId } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 import { awaitedMembers, SILENT_MS, spareVoters } from "./replacement.ts";
 
 /** The longest wait after the vote, in milliseconds. A new leader starts the minute of a silent voter again. */

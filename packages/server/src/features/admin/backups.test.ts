@@ -1,7 +1,8 @@
 import { encodeCommand, openStore } from "@dister/store";
 import { inspectBackup, STATE_VERSION } from "@dister/store/internal";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types/internal";
+import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
+import { encodeMembership, membershipOf } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import type { Self } from "../../cluster/identity/self.ts";
 import { Backups } from "./backups.ts";

@@ -1,9 +1,7 @@
-import { SECRET_CHECK_FIELDS, splitSecret } from "@dister/model";
+import { SECRET_CHECK_FIELDS, splitSecret } from "@dister/model/services";
 import { type BackupFacts, backupStream } from "@dister/store/internal";
 import {
-  type Check,
   type Clock,
-  type Consistency,
   DisterError,
   LIMITS,
   type Logger,
@@ -12,7 +10,8 @@ import {
   type SnapshotSource,
   type StateMachine,
   type StateReader,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { Check, Consistency } from "@dister/types/internal";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";

@@ -1,14 +1,7 @@
 import type { CoreStatus, RaftObserver } from "@dister/raft/internal";
-import {
-  type Clock,
-  type Logger,
-  type Member,
-  type MemberEvent,
-  type NodeId,
-  ROLE,
-  sleep,
-  voterIds,
-} from "@dister/types/internal";
+import { type Clock, type Logger, type Member, type NodeId, ROLE } from "@dister/types";
+import { type MemberEvent, voterIds } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { CommitTimes } from "../../metrics/commit-times.ts";
 import type { Metrics } from "../../metrics/metrics.ts";
 import type { Peers } from "../../peers/peers.ts";

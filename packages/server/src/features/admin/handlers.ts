@@ -1,4 +1,5 @@
-import { DisterError, logIdIndex, type NodeInfo, ROLE, sleep } from "@dister/types/internal";
+import { DisterError, logIdIndex, type NodeInfo, ROLE } from "@dister/types";
+import { sleep } from "@dister/types/internal/timers";
 import type { Discovery } from "../../cluster/discovery/discovery.ts";
 import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
 import type { MemberState } from "../../cluster/member-state.ts";

@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 
 /** Maximum number of leaders in the history. Older ones are in the log files. */
 const ENTRIES_MAX = 10;

@@ -1,5 +1,6 @@
 import type { CoreStatus } from "@dister/raft/internal";
-import { type Member, membershipOf } from "@dister/types/internal";
+import type { Member } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { leaderlessReason } from "./leaderless.ts";
 

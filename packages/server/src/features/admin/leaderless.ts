@@ -1,6 +1,6 @@
-import type { CoreStatus } from "@dister/raft/internal";
-import { quorumOf } from "@dister/raft/internal";
-import { type NodeId, voterIds } from "@dister/types/internal";
+import { type CoreStatus, quorumOf } from "@dister/raft/internal";
+import type { NodeId } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 
 /** Explains why there is no leader, with the reachable and unreachable voters. */
 export function leaderlessReason(status: CoreStatus, isUp: (id: NodeId) => boolean): string {

@@ -5,12 +5,12 @@ import {
   logIdIndex,
   type Member,
   type NodeInfo,
-  type NodeView,
   RAFT_ROLE,
   ROLE,
   STATUS,
   type Transport,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { NodeView } from "@dister/types/internal";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";

@@ -1,4 +1,4 @@
-import { DisterError, type ErrorCode, type NodeId } from "@dister/types/internal";
+import { DisterError, type ErrorCode, type NodeId } from "@dister/types";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { Handlers } from "../../dispatch/call.ts";
 import type { Metrics } from "../../metrics/metrics.ts";

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { compareText } from "@dister/model";
+import { compareText } from "@dister/model/collections";
 import { invariant, type OperationName, ROUTES } from "@dister/types/internal";
 import { type AnyOperation, operationNamed, ProblemDetailsSchema, RequestIdSchema } from "@dister/types/internal/api";
-import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
+import { type JsonSchema, jsonSchemaOf } from "./json-schema.ts";
 import { type ApiDescription, openLists } from "./openapi-lists.ts";
 
 const ERROR = { $ref: "#/components/responses/Error" };

@@ -1,14 +1,6 @@
-import { fullestOwners } from "@dister/model";
 import type { CoreStatus } from "@dister/raft/internal";
-import {
-  type Clock,
-  type MemberEvent,
-  type MemberStatus,
-  type NodeProblem,
-  type StateMachine,
-  type StateReader,
-  stateVersionOf,
-} from "@dister/types/internal";
+import type { Clock, NodeProblem, StateMachine, StateReader } from "@dister/types";
+import { type MemberEvent, type MemberStatus, stateVersionOf } from "@dister/types/internal";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import { type MemberState, NO_LEADER_REASON } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
@@ -16,6 +8,7 @@ import type { Paced } from "../../dispatch/paced.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import { certificateExpires, type HostStats } from "../../metrics/host-stats.ts";
 import type { ClientNodes } from "../client-nodes/client-nodes.ts";
+import { fullestOwners } from "../owners/fullest-owners.ts";
 import { countVoters } from "../problems/quorum.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";

@@ -1,12 +1,7 @@
 import { createHash } from "node:crypto";
-import { instanceKey, isAbsent } from "@dister/model";
-import {
-  hexIdOf,
-  type InstanceName,
-  type ServiceChange,
-  type ServiceInstance,
-  type StateReader,
-} from "@dister/types/internal";
+import { instanceKey, isAbsent } from "@dister/model/services";
+import type { ServiceInstance, StateReader } from "@dister/types";
+import { hexIdOf, type InstanceName, type ServiceChange } from "@dister/types/internal";
 import type { AgentCredentials, AssignedCheck } from "../../peers/agent-messages.ts";
 import { type KnownCheck, knownChecks } from "../health/instances.ts";
 

@@ -1,32 +1,22 @@
 import { isDeepStrictEqual } from "node:util";
+import { nodeOfToken } from "@dister/model/access";
+import { NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
+import { definitionOf, joinConflict, previousAddress, redactInstance } from "@dister/model/services";
 import {
-  definitionOf,
-  joinConflict,
-  NODE_CHECKS_SERVICE,
-  nodeInstanceId,
-  nodeOfToken,
-  previousAddress,
-  redactInstance,
-} from "@dister/model";
-import {
-  type AgentClaim,
-  type AgentNode,
   type Clock,
   type ClusterId,
-  conflict,
   DisterError,
   isDisterError,
-  isOwnMachine,
   LIMITS,
   type Logger,
-  type Machine,
   type Member,
   type Membership,
   type NodeInfo,
-  type Permission,
   ROLE,
   type ServiceInstance,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { type AgentClaim, type AgentNode, conflict, type Machine, type Permission } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import { parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { type NameRecords, renameObstacle } from "../../cluster/membership/renaming.ts";
 import type { Writes } from "../../dispatch/call.ts";

@@ -1,4 +1,5 @@
-import { DisterError, ROUTES } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import { ROUTES } from "@dister/types/internal";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import { CallAccount } from "../../dispatch/call-account.ts";
 import type { Dispatcher } from "../../dispatch/dispatcher.ts";

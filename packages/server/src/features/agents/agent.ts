@@ -1,17 +1,9 @@
-import { type Backoff, backoffMs, withJitter } from "@dister/model";
+import { type Backoff, backoffMs, withJitter } from "@dister/model/scheduling";
 import type { IdentityFile } from "@dister/raft/internal/identity";
-import {
-  type AgentPlace,
-  type Clock,
-  DisterError,
-  type Finding,
-  isDisterError,
-  type Logger,
-  type NodeInfo,
-  type Rng,
-  sleep,
-} from "@dister/types/internal";
+import { type Clock, DisterError, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
+import type { AgentPlace, Finding } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
+import { sleep } from "@dister/types/internal/timers";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { KeptName } from "../../cluster/membership/renaming.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";

@@ -1,6 +1,8 @@
 import { createHmac } from "node:crypto";
-import { instanceKey, NODE_CHECKS_SERVICE } from "@dister/model";
-import type { FileInstance, FileSource, InstanceConfig, ServiceSpec } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { instanceKey } from "@dister/model/services";
+import type { ServiceSpec } from "@dister/types";
+import type { FileInstance, FileSource, InstanceConfig } from "@dister/types/internal";
 import type { AgentInstances } from "../../peers/agent-messages.ts";
 
 /** A difference between the service files and the cluster. */

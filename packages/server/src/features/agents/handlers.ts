@@ -1,23 +1,16 @@
 // The operations on machines. The list joins three sources: the members, the table of machines, and the tokens of nodes.
 
 import { isIP } from "node:net";
-import { compareText, isAway, isHealthy, machineKeyOf, machineKeys, memberMachine, nodeOfToken } from "@dister/model";
-import {
-  conflict,
-  type Machine,
-  type Member,
-  type NodeId,
-  type OperationInput,
-  type OperationReply,
-  roleName,
-  type ServiceInstance,
-  type StateReader,
-  type Transport,
-} from "@dister/types/internal";
+import { nodeOfToken } from "@dister/model/access";
+import { compareText } from "@dister/model/collections";
+import { isAway, isHealthy, machineKeyOf, machineKeys, memberMachine } from "@dister/model/services";
+import type { Member, NodeId, ServiceInstance, StateReader, Transport } from "@dister/types";
+import { conflict, type Machine, type OperationInput, type OperationReply } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { containsText, pageOf } from "../../dispatch/page.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import { roleName } from "../../peers/role-names.ts";
 import { withPropagation } from "../services/handlers.ts";
 import type { PropagationTracker } from "../watches/propagation.ts";
 

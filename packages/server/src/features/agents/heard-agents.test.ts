@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError, NO_LOGGER } from "@dister/types/internal";
+import { DisterError, NO_LOGGER } from "@dister/types";
 import { expect, it } from "vitest";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";

@@ -1,4 +1,5 @@
-import { type Clock, DisterError, type Logger, type Timer, untilTick } from "@dister/types/internal";
+import { type Clock, DisterError, type Logger, type Timer } from "@dister/types";
+import { untilTick } from "@dister/types/internal/timers";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 

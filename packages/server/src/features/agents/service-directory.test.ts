@@ -1,12 +1,7 @@
-import { NODE_CHECKS_SERVICE } from "@dister/model";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  DisterError,
-  type FileInstance,
-  type InstanceConfig,
-  NO_LOGGER,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import { DisterError, NO_LOGGER, type ServiceSpec } from "@dister/types";
+import type { FileInstance, InstanceConfig } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";

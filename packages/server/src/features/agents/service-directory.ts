@@ -1,16 +1,7 @@
-import { type CatalogNode, retry } from "@dister/model";
-import {
-  type Check,
-  type Clock,
-  checksOf,
-  type DirectoryContent,
-  type Finding,
-  isDisterError,
-  type LogFields,
-  type Logger,
-  type Rng,
-  type ServiceSpec,
-} from "@dister/types/internal";
+import type { CatalogNode } from "@dister/model/consul-catalog";
+import { retry } from "@dister/model/scheduling";
+import { type Clock, isDisterError, type LogFields, type Logger, type Rng, type ServiceSpec } from "@dister/types";
+import { type Check, checksOf, type DirectoryContent, type Finding } from "@dister/types/internal";
 import type { AgentCredentials, AgentInstances, AssignedCheck } from "../../peers/agent-messages.ts";
 import { instanceKeyOf } from "../health/instances.ts";
 import type { AgentWrite } from "./agent-write.ts";

@@ -1,7 +1,8 @@
 // What follows from the number of client nodes that a server accepts. That number is compared with the whole fleet, and not only with
 // the connections of one server, because all machines can come to that server after an outage.
 
-import { conflict, type Finding, LIMITS, type Machine } from "@dister/types/internal";
+import { LIMITS } from "@dister/types";
+import { conflict, type Finding, type Machine } from "@dister/types/internal";
 import type { HostStats } from "../../metrics/host-stats.ts";
 
 const WARNING_PART = 0.8;

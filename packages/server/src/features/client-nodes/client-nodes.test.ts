@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { NO_ACCESS_CONTROL, ROLE } from "@dister/types/internal";
+import { ROLE } from "@dister/types";
+import { NO_ACCESS_CONTROL } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { Accounts } from "../../dispatch/accounts.ts";
 import {

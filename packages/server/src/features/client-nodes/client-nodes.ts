@@ -1,13 +1,6 @@
-import {
-  type Clock,
-  DisterError,
-  type Freshness,
-  type NodeId,
-  type NodeInfo,
-  type NodeProblem,
-  type StateReader,
-  sleep,
-} from "@dister/types/internal";
+import { type Clock, DisterError, type NodeId, type NodeInfo, type NodeProblem, type StateReader } from "@dister/types";
+import type { Freshness } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import type { AgentAnswer, AgentCredentials } from "../../peers/agent-messages.ts";
 import {

@@ -1,19 +1,9 @@
 import type { SecureContext } from "node:tls";
 import { CheckScheduler, type CheckTarget, type CustomChecks, type ProbeResult, sharedLookup } from "@dister/health";
 import { allowChecks, type ProbeSettings, probeFor } from "@dister/health/internal";
-import { countText } from "@dister/model";
-import {
-  CHECK_TIMING,
-  CHECK_TYPE_NAMES,
-  type Check,
-  type Clock,
-  type Finding,
-  invariant,
-  LIMITS,
-  type Logger,
-  type Rng,
-  type Status,
-} from "@dister/types/internal";
+import { countText } from "@dister/model/text";
+import { type Clock, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
+import { CHECK_TIMING, CHECK_TYPE_NAMES, type Check, type Finding, invariant } from "@dister/types/internal";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "./observer-reports.ts";

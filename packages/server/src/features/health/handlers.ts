@@ -1,5 +1,5 @@
-import type { LogId } from "@dister/types/internal";
-import type { ServiceReport } from "@dister/types/internal/schemas";
+import type { LogId } from "@dister/types";
+import type { ServiceReport } from "@dister/types/internal";
 import type { Handlers } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";

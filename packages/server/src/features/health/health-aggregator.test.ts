@@ -1,6 +1,7 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { ManualClock } from "@dister/testing";
-import type { Command, Health, NodeId, Service, Status, StatusChange } from "@dister/types/internal";
+import type { Command, NodeId, Service, Status } from "@dister/types";
+import type { Health, StatusChange } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";

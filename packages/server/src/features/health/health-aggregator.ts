@@ -1,5 +1,6 @@
 import type { PeerProgress } from "@dister/raft/internal";
-import type { Clock, Logger, NodeId, Scheduler, ServiceChange, StateReader, Timer } from "@dister/types/internal";
+import type { Clock, Logger, NodeId, Scheduler, StateReader, Timer } from "@dister/types";
+import type { ServiceChange } from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Checker } from "./checker.ts";

@@ -1,15 +1,9 @@
-import { TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
 import { SeededRng } from "@dister/testing";
 import { eventually, SteadyClock } from "@dister/testing/internal";
-import {
-  type Command,
-  type CommandOutcome,
-  membershipOf,
-  NO_LOGGER,
-  type Service,
-  STATUS,
-} from "@dister/types/internal";
-import { systemClock } from "@dister/types/internal/system";
+import { type Command, type CommandOutcome, NO_LOGGER, type Service, STATUS } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
+import { systemClock } from "@dister/types/system";
 import { afterEach, describe, expect, it } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
 import { peersOver } from "../../../test/peers-over.ts";

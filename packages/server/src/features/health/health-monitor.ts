@@ -1,23 +1,25 @@
-import { instanceKey, isAbsent, reportedOutput, viewInstance } from "@dister/model";
+import { instanceKey, isAbsent, reportedOutput, viewInstance } from "@dister/model/services";
 import type { CoreStatus } from "@dister/raft/internal";
 import {
-  type CheckResults,
   type Clock,
   DisterError,
-  type Finding,
-  type InstanceChecks,
   type LeaseId,
   type Logger,
-  NO_MEMBERSHIP,
   type NodeId,
   type Rng,
   type Scheduler,
   type Service,
+  type StateReader,
+} from "@dister/types";
+import {
+  type CheckResults,
+  type Finding,
+  type InstanceChecks,
+  NO_MEMBERSHIP,
   type ServiceChange,
   type ServiceChecks,
-  type StateReader,
+  type ServiceReport,
 } from "@dister/types/internal";
-import type { ServiceReport } from "@dister/types/internal/schemas";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";

@@ -1,5 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { HEALTH_STATES, type Service, type ServiceInstance } from "@dister/types/internal";
+import type { Service, ServiceInstance } from "@dister/types";
+import { HEALTH_STATES } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { Instances, type KnownCheck } from "./instances.ts";

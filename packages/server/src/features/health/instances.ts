@@ -1,13 +1,11 @@
-import { instanceKey, isAbsent, ownStatus, passesOwnChecks } from "@dister/model";
+import { instanceKey, isAbsent, ownStatus, passesOwnChecks } from "@dister/model/services";
+import type { Clock, Service, ServiceInstance } from "@dister/types";
 import {
   type Check,
   type CheckState,
   type CheckType,
-  type Clock,
   checksOf,
-  type Service,
   type ServiceChange,
-  type ServiceInstance,
   type ServiceSettings,
 } from "@dister/types/internal";
 

@@ -1,13 +1,6 @@
-import {
-  type Check,
-  type Command,
-  checksOf,
-  DisterError,
-  type InstanceConfig,
-  isOwnMachine,
-  type NodeId,
-  urlAddress,
-} from "@dister/types/internal";
+import { type Command, DisterError, type NodeId } from "@dister/types";
+import { type Check, checksOf, type InstanceConfig } from "@dister/types/internal";
+import { isOwnMachine, urlAddress } from "@dister/types/internal/addresses";
 
 /**
  * Sets `member` on each instance in a command that is checked at a loopback address. Only that member can run the check, because

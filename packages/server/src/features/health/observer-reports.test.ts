@@ -1,4 +1,4 @@
-import type { Status } from "@dister/types/internal";
+import type { Status } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { KnownInstance } from "./instances.ts";

@@ -1,4 +1,4 @@
-import { type NodeId, STATUS } from "@dister/types/internal";
+import { type NodeId, STATUS } from "@dister/types";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { KnownCheck } from "./instances.ts";
 import type { Decision } from "./status-publisher.ts";

@@ -1,5 +1,6 @@
 import { SeededRng } from "@dister/testing";
-import { membershipOf, ROLE } from "@dister/types/internal";
+import { ROLE } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { type ObserverPool, observersOf, poolOf } from "./observers.ts";
 

@@ -1,5 +1,6 @@
 import { rankByKey } from "@dister/balance";
-import { type Membership, type NodeId, voterIds } from "@dister/types/internal";
+import type { Membership, NodeId } from "@dister/types";
+import { voterIds } from "@dister/types/internal";
 import type { KnownCheck } from "./instances.ts";
 
 /** The members from which the observers of a check are chosen. */

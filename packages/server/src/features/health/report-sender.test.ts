@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { NodeId } from "@dister/types/internal";
+import type { NodeId } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { peersOver } from "../../../test/peers-over.ts";

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from "@dister/types/internal";
+import type { Clock, Logger, Timer } from "@dister/types";
 import { VOTES_EVERY_MS } from "./health-aggregator.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 

@@ -1,14 +1,9 @@
-import { instanceKey, TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
+import { instanceKey } from "@dister/model/services";
 import { encodeCommand } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  type Command,
-  LIMITS,
-  type Service,
-  type ServiceInstance,
-  type Status,
-  type StatusChange,
-} from "@dister/types/internal";
+import { type Command, LIMITS, type Service, type ServiceInstance, type Status } from "@dister/types";
+import type { StatusChange } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";

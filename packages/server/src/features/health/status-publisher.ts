@@ -1,14 +1,6 @@
-import { isInDoubt, ownStatus, worstStatus } from "@dister/model";
-import {
-  CHECK_STATUSES,
-  type CheckStatus,
-  type Clock,
-  LIMITS,
-  type Logger,
-  type Scheduler,
-  type StatusChange,
-  type Timer,
-} from "@dister/types/internal";
+import { isInDoubt, ownStatus, worstStatus } from "@dister/model/services";
+import { type Clock, LIMITS, type Logger, type Scheduler, type Timer } from "@dister/types";
+import { CHECK_STATUSES, type CheckStatus, type StatusChange } from "@dister/types/internal";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Instances, KnownCheck, KnownInstance } from "./instances.ts";
 

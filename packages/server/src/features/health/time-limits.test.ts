@@ -1,5 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import type { Command, Health, Service } from "@dister/types/internal";
+import type { Command, Service } from "@dister/types";
+import type { Health } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { serviceOf, withState } from "../../../test/service-of.ts";

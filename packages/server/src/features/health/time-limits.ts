@@ -6,16 +6,9 @@ import {
   isForgotten,
   isLastResortOver,
   isMachineForgotten,
-} from "@dister/model";
-import type {
-  Clock,
-  Logger,
-  Service,
-  ServiceChange,
-  ServiceInstance,
-  StateReader,
-  Timer,
-} from "@dister/types/internal";
+} from "@dister/model/services";
+import type { Clock, Logger, Service, ServiceInstance, StateReader, Timer } from "@dister/types";
+import type { ServiceChange } from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 
 const CHECK_MS = 1_000;

@@ -1,12 +1,5 @@
-import {
-  type CheckState,
-  DisterError,
-  LIMITS,
-  type Logger,
-  type StateReader,
-  type StatusChange,
-  type Timer,
-} from "@dister/types/internal";
+import { DisterError, LIMITS, type Logger, type StateReader, type Timer } from "@dister/types";
+import type { CheckState, StatusChange } from "@dister/types/internal";
 import { BatchedWrites, type LeaderTerm, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";

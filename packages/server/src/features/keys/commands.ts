@@ -1,4 +1,5 @@
-import { type Command, type Comparison, NEW_LEASE } from "@dister/types/internal";
+import type { Command } from "@dister/types";
+import { type Comparison, NEW_LEASE } from "@dister/types/internal";
 import type { KvConditions, KvWriteQuery } from "@dister/types/internal/schemas";
 
 /**

@@ -1,28 +1,31 @@
 import { isUtf8 } from "node:buffer";
-import { folderOf, type KvPage, type KvPageQuery, readPage } from "@dister/model";
+import { folderOf, type KvPageQuery } from "@dister/model/keys";
 import {
   type Command,
   type CommandOutcome,
-  type Comparison,
-  type Consistency,
-  conflict,
   DisterError,
   type KeyVersion,
   type KvRecord,
   LIMITS,
   logIdIndex,
+  type StateReader,
+} from "@dister/types";
+import {
+  type Comparison,
+  type Consistency,
+  conflict,
   onlyReads,
   operationName,
-  type StateReader,
   type TxnCommand,
   type WatchTarget,
 } from "@dister/types/internal";
 import type { WaitingRead } from "@dister/types/internal/api";
-import { asBuffer } from "@dister/types/internal/system";
+import { asBuffer } from "@dister/types/internal/platform";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
 import { Shared, WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import { type KvPage, readPage } from "../watches/key-page.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { deleteCommand, setCommand } from "./commands.ts";
 

@@ -1,5 +1,5 @@
-import { mapLazily } from "@dister/model";
-import { DisterError, type Lease, type LeaseId, type StateReader } from "@dister/types/internal";
+import { mapLazily } from "@dister/model/collections";
+import { DisterError, type Lease, type LeaseId, type StateReader } from "@dister/types";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";

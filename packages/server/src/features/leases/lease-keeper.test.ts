@@ -1,6 +1,7 @@
 import type { CoreStatus } from "@dister/raft/internal";
 import { ManualClock } from "@dister/testing";
-import { type Command, DisterError, type Lease, NO_LOGGER, NO_MEMBERSHIP } from "@dister/types/internal";
+import { type Command, DisterError, type Lease, NO_LOGGER } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";

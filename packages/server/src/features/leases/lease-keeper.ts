@@ -1,4 +1,4 @@
-import { instanceKey, isDependencyMet } from "@dister/model";
+import { instanceKey, isDependencyMet } from "@dister/model/services";
 import type { CoreStatus } from "@dister/raft/internal";
 import {
   DisterError,
@@ -6,11 +6,10 @@ import {
   type LeaseId,
   LIMITS,
   type Logger,
-  type MachineChange,
-  type ServiceChange,
   type StateReader,
   type Timer,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { MachineChange, ServiceChange } from "@dister/types/internal";
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";

@@ -1,12 +1,5 @@
-import {
-  type Clock,
-  DisterError,
-  isDisterError,
-  type LeaseId,
-  type LogId,
-  NEW_LEASE,
-  type StateReader,
-} from "@dister/types/internal";
+import { type Clock, DisterError, isDisterError, type LeaseId, type LogId, type StateReader } from "@dister/types";
+import { NEW_LEASE } from "@dister/types/internal";
 import type { LockRequest } from "@dister/types/internal/schemas";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Writes } from "../../dispatch/call.ts";

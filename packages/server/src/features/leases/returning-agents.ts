@@ -1,4 +1,4 @@
-import type { Clock } from "@dister/types/internal";
+import type { Clock } from "@dister/types";
 import { AGENT_SILENT_MS } from "../../peers/agent-messages.ts";
 
 /** The longest time by which the end of a TTL is postponed, in milliseconds. */

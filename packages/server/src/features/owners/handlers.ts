@@ -1,8 +1,9 @@
-import { fullestOwners, instanceKey } from "@dister/model";
-import { LIMITS, type StateReader } from "@dister/types/internal";
+import { instanceKey } from "@dister/model/services";
+import { LIMITS, type StateReader } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import { fullestOwners } from "./fullest-owners.ts";
 
 /** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.remove`. */
 const NAMES_MAX = 20;

@@ -1,5 +1,6 @@
-import { reportedOutput } from "@dister/model";
-import { type Member, type PublicMachine, ROLE, type Service, type ServiceInstance } from "@dister/types/internal";
+import { reportedOutput } from "@dister/model/services";
+import { type Member, ROLE, type Service, type ServiceInstance } from "@dister/types";
+import type { PublicMachine } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import { type ClusterFacts, clusterProblems } from "./cluster-problems.ts";

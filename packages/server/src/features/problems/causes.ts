@@ -1,15 +1,11 @@
 // Finds the problems that have one cause, so that the list has one line for them. docs/reference/problems.md states the rules.
-import {
-  commandLine,
-  countText,
-  hasFailed,
-  instanceHealthOf,
-  machineKeyOf,
-  machineKeys,
-  memberMachine,
-  NODE_CHECKS_SERVICE,
-} from "@dister/model";
-import type { Finding, Member, ProblemType, PublicMachine, Service, ServiceInstance } from "@dister/types/internal";
+
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { hasFailed, machineKeyOf, machineKeys, memberMachine } from "@dister/model/services";
+import { commandLine, countText } from "@dister/model/text";
+import type { Member, Service, ServiceInstance } from "@dister/types";
+import type { Finding, ProblemType, PublicMachine } from "@dister/types/internal";
+import { instanceHealthOf } from "./instance-health.ts";
 import { NAMES_MAX, namesText } from "./names.ts";
 
 const LIST_ADVICE = "`dister node ls --state away` lists them all.";

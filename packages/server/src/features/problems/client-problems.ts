@@ -1,6 +1,6 @@
 // Joins the equal problems of many client nodes. Each server joins those of its own client nodes, and the leader joins the results.
-import { countText } from "@dister/model";
-import type { NodeProblem } from "@dister/types/internal";
+import { countText } from "@dister/model/text";
+import type { NodeProblem } from "@dister/types";
 import { NAMES_MAX, namesText } from "./names.ts";
 
 /**

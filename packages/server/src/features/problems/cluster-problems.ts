@@ -1,32 +1,22 @@
 // The problems that a member can find for the whole cluster. Each problem says what the operator should do.
-import {
-  bytesText,
-  commandLine,
-  countText,
-  instanceHealthOf,
-  isAway,
-  listed,
-  machineChecksResult,
-  NODE_CHECKS_SERVICE,
-  nodeNameOf,
-  serviceProblems,
-} from "@dister/model";
+
+import { NODE_CHECKS_SERVICE, nodeNameOf } from "@dister/model/consul-catalog";
+import { isAway, listed, machineChecksResult, serviceProblems } from "@dister/model/services";
+import { bytesText, commandLine, countText } from "@dister/model/text";
+import { LIMITS, type Member, type Service, type ServiceInstance } from "@dister/types";
 import {
   type Finding,
   fullness,
-  LIMITS,
-  type Member,
   NODE_PROBLEMS,
   type OwnerUsage,
   type PublicMachine,
   QUOTA_WARNING_PART,
   SEVERITIES,
-  type Service,
-  type ServiceInstance,
-  writtenAddress,
 } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
 import { withCauses } from "./causes.ts";
+import { instanceHealthOf } from "./instance-health.ts";
 import { NAMES_MAX, namesText } from "./names.ts";
 import { spareVoterProblems, type VoterFacts } from "./quorum.ts";
 

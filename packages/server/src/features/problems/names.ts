@@ -1,4 +1,4 @@
-import { numberText } from "@dister/model";
+import { numberText } from "@dister/model/text";
 
 /** More machines or owners than this with the same fault are one problem. A problem also names no more of them, or of services. */
 export const NAMES_MAX = 5;

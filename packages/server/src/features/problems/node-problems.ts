@@ -1,6 +1,8 @@
 // The problems that only a node itself can find. Each problem says what the operator should do.
-import { bytesText, UNITS_MS } from "@dister/model";
-import { type Finding, isOwnMachine, type Member, type NodeInfo, ROLE } from "@dister/types/internal";
+import { bytesText, UNITS_MS } from "@dister/model/text";
+import { type Member, type NodeInfo, ROLE } from "@dister/types";
+import type { Finding } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { KeptName } from "../../cluster/membership/renaming.ts";
 import type { DiskUsage, HostStats } from "../../metrics/host-stats.ts";
 

@@ -1,4 +1,5 @@
-import { type Clock, type Finding, isDisterError, type Member, type NodeProblem } from "@dister/types/internal";
+import { type Clock, isDisterError, type Member, type NodeProblem } from "@dister/types";
+import type { Finding } from "@dister/types/internal";
 import type { Self } from "../../cluster/identity/self.ts";
 import { Paced } from "../../dispatch/paced.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";

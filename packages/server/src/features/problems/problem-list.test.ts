@@ -1,4 +1,5 @@
-import { byResource, LIMITS, type Member, type PublicMachine, ROLE } from "@dister/types/internal";
+import { LIMITS, type Member, ROLE } from "@dister/types";
+import { byResource, type PublicMachine } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";

@@ -1,12 +1,7 @@
 // Turns findings into the one list of problems that the status, the console, the metrics, and the alerts show.
-import {
-  type Finding,
-  LIMITS,
-  NODE_PROBLEMS,
-  type NodeProblem,
-  type ProblemType,
-  SEVERITIES,
-} from "@dister/types/internal";
+
+import { LIMITS, type NodeProblem } from "@dister/types";
+import { type Finding, NODE_PROBLEMS, type ProblemType, SEVERITIES } from "@dister/types/internal";
 
 import { REPORTED_CHARS_MAX, REPORTED_PROBLEMS_MAX } from "../../peers/client-messages.ts";
 import { namesText } from "./names.ts";

@@ -1,6 +1,7 @@
-import { countText } from "@dister/model";
+import { countText } from "@dister/model/text";
 import { type CoreStatus, quorumOf } from "@dister/raft/internal";
-import { type Finding, type Member, type NodeId, ROLE, type VoterCounts, voterIds } from "@dister/types/internal";
+import { type Member, type NodeId, ROLE } from "@dister/types";
+import { type Finding, type VoterCounts, voterIds } from "@dister/types/internal";
 
 /** Counts the voters, and the failures that their cluster can still survive. */
 export function countVoters(voters: readonly NodeId[], isWorking: (id: NodeId) => boolean): VoterCounts {

@@ -1,5 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Caller, Service, ServiceInstance } from "@dister/types/internal";
+import type { Service, ServiceInstance } from "@dister/types";
+import type { Caller } from "@dister/types/internal";
 import { OPERATIONS } from "@dister/types/internal/api";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";

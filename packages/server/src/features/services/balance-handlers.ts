@@ -1,7 +1,8 @@
 import type { Explanation } from "@dister/balance";
 import type { Choice, ServiceBalancer } from "@dister/balance/internal";
-import { isLastResort, viewInstance } from "@dister/model";
-import type { BalanceExplanation, Caller, Clock, OperationInput, Rng, ServiceInstance } from "@dister/types/internal";
+import { isLastResort, viewInstance } from "@dister/model/services";
+import type { Clock, Rng, ServiceInstance } from "@dister/types";
+import type { BalanceExplanation, Caller, OperationInput } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { ServiceBalancers } from "./service-balancers.ts";

@@ -1,10 +1,5 @@
-import {
-  type OperationInput,
-  type OperationReply,
-  type ServiceSpec,
-  type StateReader,
-  withoutLoopback,
-} from "@dister/types/internal";
+import type { ServiceSpec, StateReader } from "@dister/types";
+import { type OperationInput, type OperationReply, withoutLoopback } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";

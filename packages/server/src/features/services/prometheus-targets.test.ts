@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { type Service, urlAddress } from "@dister/types/internal";
+import type { Service } from "@dister/types";
+import { urlAddress } from "@dister/types/internal/addresses";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import { prometheusTargets, type TargetGroup } from "./prometheus-targets.ts";

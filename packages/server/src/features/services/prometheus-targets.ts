@@ -1,5 +1,7 @@
-import { isAdvertised, viewInstance } from "@dister/model";
-import { checksOf, joinTags, type Service, type ServiceInstance, writtenAddress } from "@dister/types/internal";
+import { isAdvertised, viewInstance } from "@dister/model/services";
+import type { Service, ServiceInstance } from "@dister/types";
+import { checksOf, joinTags } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 
 /** One item of the Prometheus HTTP service discovery format. */
 export interface TargetGroup {

@@ -1,11 +1,7 @@
-import { isHealthy, listed, mapLazily, viewInstance, viewService, viewSettings } from "@dister/model";
-import {
-  LIMITS,
-  type OperationInput,
-  type Service,
-  type ServiceInstance,
-  type ServiceView,
-} from "@dister/types/internal";
+import { mapLazily } from "@dister/model/collections";
+import { isHealthy, listed, viewInstance, viewService, viewSettings } from "@dister/model/services";
+import { LIMITS, type Service, type ServiceInstance } from "@dister/types";
+import type { OperationInput, ServiceView } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Lazy } from "../../dispatch/json-chunks.ts";
 import { type Page, pageOf } from "../../dispatch/page.ts";

@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Service, type ServiceInstance, STATUS } from "@dister/types/internal";
+import { type Service, type ServiceInstance, STATUS } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { changeOf, serviceOf } from "../../../test/service-of.ts";

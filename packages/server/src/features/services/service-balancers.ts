@@ -1,6 +1,7 @@
 import { RecoveryTimes, type Selection, ServiceBalancer, selectionKey } from "@dister/balance/internal";
-import { ServiceCache } from "@dister/model";
-import type { Clock, Rng, Service, ServiceChange, ServiceInstance } from "@dister/types/internal";
+import { ServiceCache } from "@dister/model/services";
+import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
+import type { ServiceChange } from "@dister/types/internal";
 
 /** Maximum number of cached balancers per service. It is limited because each change of the service must reach all of them. */
 const SELECTIONS_MAX = 64;

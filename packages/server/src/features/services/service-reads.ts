@@ -1,10 +1,5 @@
-import {
-  type Consistency,
-  DisterError,
-  type Service,
-  type ServiceChange,
-  type StateReader,
-} from "@dister/types/internal";
+import { DisterError, type Service, type StateReader } from "@dister/types";
+import type { Consistency, ServiceChange } from "@dister/types/internal";
 import type { Call } from "../../dispatch/call.ts";
 import type { Answer, Reads } from "../../gateway/reads.ts";
 

@@ -1,17 +1,7 @@
-import { nodeOfToken } from "@dister/model";
-import {
-  type Access,
-  ANONYMOUS,
-  type Clock,
-  DisterError,
-  isOwnMachine,
-  type Member,
-  type Rng,
-  ROLE,
-  type StateReader,
-  type Token,
-  type TokenView,
-} from "@dister/types/internal";
+import { nodeOfToken } from "@dister/model/access";
+import { type Clock, DisterError, type Member, type Rng, ROLE, type StateReader } from "@dister/types";
+import { type Access, ANONYMOUS, type Token, type TokenView } from "@dister/types/internal";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
 import { pageOf, sortedPageOf } from "../../dispatch/page.ts";
 import { describeCaller } from "../../dispatch/policy.ts";

@@ -1,28 +1,23 @@
 import { fingerprintOf, formatJoinToken, isNodeToken } from "@dister/certificates";
-import { isExpired, NODE_CHECKS_SERVICE, nodeOfToken } from "@dister/model";
+import { isExpired, nodeOfToken } from "@dister/model/access";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { type Clock, DisterError, LIMITS, type Member, type Rng, ROLE, type StateReader } from "@dister/types";
 import {
   type Authority,
-  type Clock,
   conflict,
-  DisterError,
-  LIMITS,
-  type Member,
   NODE_ROLE,
   nodeTokenName,
-  type Rng,
-  ROLE,
   type RoleName,
   type Rule,
-  roleName,
-  type StateReader,
   type Token,
-  writtenAddress,
 } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
+import { roleName } from "../../peers/role-names.ts";
 import { assertRoomForMachine } from "../client-nodes/client-limit.ts";
 import { forbidden, viewToken } from "./handlers.ts";
 

@@ -1,7 +1,9 @@
-import { nodeOfToken, tokenOfNode } from "@dister/model";
+import { nodeOfToken } from "@dister/model/access";
 import { assertQuorum } from "@dister/raft/internal";
-import { conflict, type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types/internal";
+import { type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types";
+import { conflict } from "@dister/types/internal";
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
+import { tokenOfNode } from "../../cluster/membership/node-token.ts";
 import type { Handler, Writes } from "../../dispatch/call.ts";
 import { serverRootIds } from "../../dispatch/token-secret.ts";
 import type { Peers } from "../../peers/peers.ts";

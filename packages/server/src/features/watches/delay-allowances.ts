@@ -1,4 +1,4 @@
-import { type Clock, LIMITS } from "@dister/types/internal";
+import { type Clock, LIMITS } from "@dister/types";
 
 const PERIOD_MS = 3_600_000;
 /**

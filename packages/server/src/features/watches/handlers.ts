@@ -1,4 +1,4 @@
-import { follow, PROGRESS_MS, type Watches } from "@dister/model";
+import { follow, PROGRESS_MS, type Watches } from "@dister/model/watches";
 import { serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";

@@ -1,4 +1,4 @@
-import type { ChangeEvent, LogId } from "@dister/types/internal";
+import type { ChangeEvent, LogId } from "@dister/types";
 import { expect, it } from "vitest";
 import { LastChanges } from "./last-changes.ts";
 

@@ -1,5 +1,6 @@
-import { lowerNameOf } from "@dister/model";
-import type { LogId, StateReader, WatchTarget } from "@dister/types/internal";
+import { lowerNameOf } from "@dister/model/watches";
+import type { LogId, StateReader } from "@dister/types";
+import type { WatchTarget } from "@dister/types/internal";
 
 /**
  * Beyond this many names, the record starts again, so that the names of deleted services do not gather. It has room for the machines

@@ -1,18 +1,10 @@
 import { setImmediate } from "node:timers/promises";
-import { follow, queueRoom, TurnScheduler } from "@dister/model";
+import { TurnScheduler } from "@dister/model/scheduling";
+import { follow, queueRoom } from "@dister/model/watches";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  type Command,
-  DisterError,
-  ENTRY_KIND,
-  LIMITS,
-  NO_LOGGER,
-  type TxnOperation,
-  type WatchEvent,
-  type WatchQuery,
-  type WatchState,
-} from "@dister/types/internal";
+import { type Command, DisterError, ENTRY_KIND, LIMITS, NO_LOGGER } from "@dister/types";
+import type { TxnOperation, WatchEvent, WatchQuery, WatchState } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MemberState } from "../../cluster/member-state.ts";

@@ -1,31 +1,14 @@
-import {
-  compareText,
-  contentChars,
-  readPage,
-  valueBytes,
-  WaitingWatches,
-  type WaitTarget,
-  type Watches,
-} from "@dister/model";
-import {
-  type ChangeEvent,
-  type Clock,
-  type LogId,
-  logIdIndex,
-  type Scheduler,
-  type StateReader,
-  type WatchChanges,
-  type WatchEvent,
-  type WatchQuery,
-  type WatchState,
-  type WatchTarget,
-} from "@dister/types/internal";
+import { compareText } from "@dister/model/collections";
+import { contentChars, valueBytes, WaitingWatches, type WaitTarget, type Watches } from "@dister/model/watches";
+import { type ChangeEvent, type Clock, type LogId, logIdIndex, type Scheduler, type StateReader } from "@dister/types";
+import type { WatchChanges, WatchEvent, WatchQuery, WatchState, WatchTarget } from "@dister/types/internal";
 import type { WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
 import { WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import { readPage } from "./key-page.ts";
 import { LastChanges } from "./last-changes.ts";
 import {
   isInGap,

@@ -1,14 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import {
-  DisterError,
-  type InstanceMode,
-  LIMITS,
-  logIdOf,
-  membershipOf,
-  type PeerRpc,
-  ROLE,
-  serviceTarget,
-} from "@dister/types/internal";
+import { DisterError, LIMITS, logIdOf, type PeerRpc, ROLE } from "@dister/types";
+import { type InstanceMode, membershipOf, serviceTarget } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { Accounts } from "../../dispatch/accounts.ts";

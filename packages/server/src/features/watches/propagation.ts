@@ -1,8 +1,7 @@
-import { compareText } from "@dister/model";
+import { compareText } from "@dister/model/collections";
 import {
   type Clock,
   DisterError,
-  type InstanceMode,
   isDisterError,
   LIMITS,
   type LogId,
@@ -10,12 +9,10 @@ import {
   type Member,
   type Membership,
   type NodeId,
-  type Propagation,
   type Scheduler,
-  type SubscriberList,
-  type SubscriberView,
-  sleep,
-} from "@dister/types/internal";
+} from "@dister/types";
+import type { InstanceMode, Propagation, SubscriberList, SubscriberView } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Acknowledgments, MemberSubscribers, PendingSubscriber } from "../../peers/member-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";

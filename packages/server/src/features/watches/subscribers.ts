@@ -1,16 +1,6 @@
-import { prefixIncludes } from "@dister/model";
-import {
-  type Clock,
-  DisterError,
-  LIMITS,
-  type LogId,
-  logIdIndex,
-  logIdOf,
-  type SubscriberView,
-  serviceTarget,
-  type Timer,
-  type WatchTarget,
-} from "@dister/types/internal";
+import { prefixIncludes } from "@dister/model/keys";
+import { type Clock, DisterError, LIMITS, type LogId, logIdIndex, logIdOf, type Timer } from "@dister/types";
+import { type SubscriberView, serviceTarget, type WatchTarget } from "@dister/types/internal";
 import { type Accounts, Holding } from "../../dispatch/accounts.ts";
 import type { ApiRequest } from "../../dispatch/request.ts";
 import type { Acknowledgments, PendingSubscriber } from "../../peers/member-messages.ts";

@@ -1,34 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  isAbsent,
-  isReservedKey,
-  listed,
-  lowerNameOf,
-  prefixIncludes,
-  redactInstance,
-  skipsReservedKeys,
-  stateOf,
-  viewInstance,
-  viewSettings,
-} from "@dister/model";
+import { isReservedKey, prefixIncludes, skipsReservedKeys } from "@dister/model/keys";
+import { isAbsent, listed, redactInstance, stateOf, viewInstance, viewSettings } from "@dister/model/services";
+import { lowerNameOf } from "@dister/model/watches";
+import type { ChangeEvent, KvRecord, Lock, LogId, Service, ServiceInstance } from "@dister/types";
 import type {
-  ChangeEvent,
   ChangeGap,
-  KvRecord,
-  Lock,
   LockView,
-  LogId,
   MachineChange,
   RecordEvent,
-  Service,
   ServiceChange,
-  ServiceInstance,
   WatchEvent,
   WatchQuery,
   WatchTarget,
   Writers,
 } from "@dister/types/internal";
-import { roleName } from "@dister/types/internal";
+import { roleName } from "../../peers/role-names.ts";
 
 export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" | "gap" }>;
 

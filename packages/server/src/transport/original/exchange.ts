@@ -2,7 +2,8 @@
 
 import type { ServerResponse } from "node:http";
 import { parse } from "node:querystring";
-import { type ApiError, type ApiSuccess, type BodyKey, DisterError, type Route } from "@dister/types/internal";
+import { DisterError } from "@dister/types";
+import type { ApiError, ApiSuccess, BodyKey, Route } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
 import { decodeBody } from "../../dispatch/dispatcher.ts";
 import type { ErrorReply } from "../../dispatch/request.ts";

@@ -1,7 +1,9 @@
 // The four routes of the system of 2018, each as a call of an operation. They never change: see docs/reference/original.md.
 
-import { fromOriginal, mapLazily, originalInstance, originalNode, originalService } from "@dister/model";
-import { DisterError, LIMITS, type OperationName, type OperationReply, type Scheduler } from "@dister/types/internal";
+import { mapLazily } from "@dister/model/collections";
+import { fromOriginal, originalInstance, originalNode, originalService } from "@dister/model/original-names";
+import { DisterError, LIMITS, type Scheduler } from "@dister/types";
+import type { OperationName, OperationReply } from "@dister/types/internal";
 import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import * as z from "zod";

@@ -1,4 +1,5 @@
-import type { Clock, Machine, MachineChange, Scheduler, Timer } from "@dister/types/internal";
+import type { Clock, Scheduler, Timer } from "@dister/types";
+import type { Machine, MachineChange } from "@dister/types/internal";
 import { AGENT_SILENT_MS } from "../../../peers/agent-messages.ts";
 
 interface AgentSilenceParts {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types";
 
 const STEP_MS = 20;
 

@@ -1,17 +1,6 @@
-import { instanceKey, isAbsent, isInDoubt, passesOwnChecks } from "@dister/model";
-import type {
-  Clock,
-  LeaseId,
-  Logger,
-  MachineChange,
-  PortChange,
-  PortFailure,
-  Scheduler,
-  ServiceChange,
-  ServiceInstance,
-  StateReader,
-  Timer,
-} from "@dister/types/internal";
+import { instanceKey, isAbsent, isInDoubt, passesOwnChecks } from "@dister/model/services";
+import type { Clock, LeaseId, Logger, Scheduler, ServiceInstance, StateReader, Timer } from "@dister/types";
+import type { MachineChange, PortChange, PortFailure, ServiceChange } from "@dister/types/internal";
 import type { Gateway } from "../../../gateway/gateway.ts";
 import type { Checker } from "../checker.ts";
 import type { HealthAggregator } from "../health-aggregator.ts";

@@ -1,13 +1,7 @@
-import { instanceKey, isAbsent, passesOwnChecks } from "@dister/model";
-import {
-  type Clock,
-  isOwnMachine,
-  type ServiceChange,
-  type ServiceInstance,
-  type StateReader,
-  type Timer,
-  writtenAddress,
-} from "@dister/types/internal";
+import { instanceKey, isAbsent, passesOwnChecks } from "@dister/model/services";
+import type { Clock, ServiceInstance, StateReader, Timer } from "@dister/types";
+import type { ServiceChange } from "@dister/types/internal";
+import { isOwnMachine, writtenAddress } from "@dister/types/internal/addresses";
 import type { Checker } from "../checker.ts";
 import type { Instances } from "../instances.ts";
 import { PacedQueue } from "./paced-queue.ts";

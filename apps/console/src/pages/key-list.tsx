@@ -1,0 +1,157 @@
+import type { Page as KeyPage, KvRecord } from "@dister/client";
+import { hiddenLines, isEnvironment } from "@dister/model/environment";
+import { isReservedKey } from "@dister/model/keys";
+import { countText } from "@dister/model/text";
+import { useEffect, useMemo } from "preact/hooks";
+import { deleteFolder } from "../actions/keys.ts";
+import { createKey } from "../live/drafts.ts";
+import { hrefWith, route } from "../live/route.ts";
+import { client, denied, prefixes } from "../live/session.ts";
+import type { Cluster } from "../live/use-cluster.ts";
+import { useRead } from "../live/use-read.ts";
+import { useChanges } from "../live/use-watches.ts";
+import { hrefOf } from "../model/address.ts";
+import { visible } from "../model/format.ts";
+import { searchKeys } from "../model/key-search.ts";
+import { confirmWhenReady, GuardedButton } from "../parts/action-dialog.tsx";
+import { Detail } from "../parts/detail.tsx";
+import { Search } from "../parts/filters.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { Loaded, Notice, Page } from "../parts/layout.tsx";
+import { PageLinks } from "../parts/page-links.tsx";
+import { Table } from "../parts/table.tsx";
+import { KeyCards } from "./key-cards.tsx";
+import { Drafts } from "./key-editor.tsx";
+
+export function KeysPage({ status }: Cluster) {
+  const { prefix = "", after = "", search = "", key } = route.value.query;
+  const count = status.data?.keys;
+  const tools = (
+    <>
+      {prefix.endsWith("/") && !search && !isReservedKey(prefix) && (
+        <GuardedButton
+          label="Delete folder"
+          isDestructive
+          disabledReason={denied("kv:write", prefix) ?? denied("kv:read", prefix)}
+          onClick={() => confirmWhenReady(deleteFolder(prefix))}
+        />
+      )}
+      <GuardedButton label="Create key" disabledReason={denied("kv:write")} onClick={() => createKey(prefix)} />
+    </>
+  );
+  return (
+    <Page title="Keys" note={count !== undefined && countText(count, "key")} tools={tools}>
+      <Drafts />
+      <div class={key ? "split keys" : ""}>
+        <div class="stack">
+          <div class="row">
+            <Search label={prefix ? `Search names in ${visible(prefix)}` : "Search names"} />
+          </div>
+          <Folder prefix={prefix} after={after} search={search} />
+        </div>
+        {key && (
+          <Detail id={key}>
+            <KeyCards key={key} name={key} />
+          </Detail>
+        )}
+      </div>
+    </Page>
+  );
+}
+
+/** A search starts once the user has stopped typing for this long. */
+const TYPING_MS = 250;
+
+interface Place {
+  prefix: string;
+  after: string;
+  search: string;
+}
+
+/**
+ * Reads one page of a folder of keys, or of a search in the folder and its subfolders. If the token cannot read the folder, the
+ * prefixes that it can read (`roots`) are shown as subfolders.
+ */
+function usePage({ prefix, after, search }: Place, roots: readonly string[]) {
+  const isReadable = !denied("kv:read", prefix);
+  const ended = useMemo(() => new AbortController(), [prefix, after, search]);
+  useEffect(() => () => ended.abort(), [ended]);
+  const page = useRead<KeyPage>(async () => {
+    if (search) {
+      await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
+      return searchKeys(client.kv, { prefixes: isReadable ? [prefix] : roots, contains: search, after }, ended.signal);
+    }
+    if (!isReadable) return { items: [], folders: roots, next: null };
+    return client.kv.page(prefix, { after, separator: "/", consistency: "local" });
+  }, [ended]);
+  // Refresh a folder after changes, but not a search, which is too expensive to repeat.
+  useChanges(isReadable && !search ? [{ prefix }] : [], page.refresh);
+  return page;
+}
+
+function Folder(place: Place) {
+  const { prefix, search } = place;
+  const roots = prefixes("kv:read").filter((one) => one.startsWith(prefix));
+  const page = usePage(place, roots);
+  const path = prefix.match(/[^/]*\//gy) ?? [];
+  const short = (name: string) => visible(name.slice(path.join("").length) || name);
+  const linkTo = (row: string | KvRecord) =>
+    typeof row === "string" ? (
+      <a href={hrefOf("keys", { prefix: row })}>
+        <Icon name="folder" />
+        {short(row)}
+      </a>
+    ) : (
+      <a href={hrefWith({ key: row.key })} title={visible(row.key)} aria-current={row.key === route.value.query["key"]}>
+        <Icon name="key" />
+        {short(row.key)}
+      </a>
+    );
+  return (
+    <div class="card">
+      <nav class="part row path" aria-label="Folders">
+        <a href={hrefOf("keys")}>All keys</a>
+        {path.map((name, at) => (
+          <a key={at} href={hrefOf("keys", { prefix: path.slice(0, at + 1).join("") })}>
+            {visible(name.slice(0, -1) || name)}
+          </a>
+        ))}
+      </nav>
+      <Loaded from={page} denial={roots.length > 0 ? undefined : denied("kv:read", prefix)}>
+        {({ folders = [], items, next }) => (
+          <>
+            <Notice
+              level="warning"
+              text={
+                !!search &&
+                next !== null &&
+                `The results are incomplete: the search stopped at ${next}. Type more, open a folder, or go to the next page.`
+              }
+            />
+            <Table
+              label="Keys"
+              rows={[...folders, ...items]}
+              idOf={(row) => (typeof row === "string" ? row : row.key)}
+              empty={search ? "No name matches." : "No keys here."}
+              columns={[
+                ["Name", linkTo],
+                [
+                  "Value",
+                  (row) =>
+                    typeof row !== "string" && <code class="muted">{visible(previewText(row).slice(0, 200))}</code>,
+                  search && "optional",
+                ],
+              ]}
+            />
+            <PageLinks next={next} />
+          </>
+        )}
+      </Loaded>
+    </div>
+  );
+}
+
+function previewText({ key, value }: KvRecord): string {
+  if (typeof value !== "string") return countText(value.length, "byte");
+  return isEnvironment(key, value) ? hiddenLines(key, value).join(", ") : value;
+}

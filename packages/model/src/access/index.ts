@@ -1,0 +1,12 @@
+/** What a token grants, and under which id its requests are stored. */
+
+export { grantsRights, isExpired, nodeOfToken, rulesOf, storedRequestId } from "./access.ts";
+export { localNodeKeyPath } from "./local-node-key.ts";
+export {
+  type OpenRequest,
+  opaqueRequestId,
+  parseRequestId,
+  type RequestIdParts,
+  RequestNumbers,
+} from "./request-id.ts";
+export { prefixesOf } from "./rules.ts";

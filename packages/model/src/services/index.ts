@@ -1,0 +1,46 @@
+/** The rules of services, instances, and machines, and the structures that keep copies of them. */
+
+export { redactField, redactInstance, SECRET_CHECK_FIELDS, splitSecret } from "./check-secrets.ts";
+export {
+  isAway,
+  isMachineForgotten,
+  isOfAgent,
+  joinConflict,
+  machineChecksResult,
+  machineKeyOf,
+  machineKeys,
+  memberMachine,
+  previousAddress,
+} from "./machine.ts";
+export { lastInstancesWarning, machineServices } from "./machine-texts.ts";
+export { isStartOutput, reportedNote, reportedOutput, START_NOTES } from "./reported-output.ts";
+export {
+  addressKey,
+  definitionOf,
+  hasDeadline,
+  instanceKey,
+  isAbsent,
+  isAdvertised,
+  isDependencyMet,
+  isExpiredForGood,
+  isForgotten,
+  isHealthy,
+  isInDoubt,
+  isLastResort,
+  isLastResortOver,
+  listed,
+  MODE_KEPT_MS,
+  operatorModeOf,
+  ownStatus,
+  passesOwnChecks,
+  stateOf,
+  usability,
+  viewInstance,
+  viewService,
+  viewSettings,
+  worstStatus,
+} from "./service.ts";
+export { ServiceCache } from "./service-cache.ts";
+export { ServiceIndex } from "./service-index.ts";
+export { hasFailed, type InstanceHealth, serviceProblems } from "./service-problems.ts";
+export { ServiceState } from "./service-state.ts";

@@ -1,0 +1,5 @@
+/** Hosts and ports: how to parse and write them, and which of them mean this machine. */
+
+export { HOST_NAME, urlAddress, writtenAddress } from "./host-and-port.ts";
+export { isLoopback } from "./loopback.ts";
+export { isOwnMachine } from "./own-machine.ts";

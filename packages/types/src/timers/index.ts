@@ -1,0 +1,4 @@
+/** Waiting on a `Clock`. */
+
+export { sleep } from "./sleep.ts";
+export { untilTick } from "./until-tick.ts";

@@ -10,7 +10,6 @@ export { NO_CLEANUP } from "./cluster/membership/membership-update.ts";
 export { type Accounts, Holding } from "./dispatch/accounts.ts";
 export type { ApplicationRules, ConfinedRights, RuleHolder } from "./dispatch/application-rules.ts";
 export { MemberAuthorizer } from "./dispatch/authorizer.ts";
-export type { Writes } from "./dispatch/call.ts";
 export { CallAccount } from "./dispatch/call-account.ts";
 export { jsonChunks } from "./dispatch/json-chunks.ts";
 export { newToken, ROOT_TOKEN } from "./dispatch/token-secret.ts";

@@ -155,22 +155,30 @@ async function commandOf(name: OperationName, { query = {}, body }: Input): Prom
     if (isDisterError(error)) return undefined;
     throw error;
   }
-  return new Promise((write) => {
-    const capture = (command: Command) => new Promise(() => write(command));
+  return new Promise((onCommand) => {
     const auth = { caller: { secret: "" }, confirm: () => ({ allows: () => true, rules: [] }) };
-    const call = { write: capture, writeAndReply: capture, waitMs: 0, auth };
+    const call = { onCommand, waitMs: 0, auth };
     void (HANDLERS[name] as (input: object, call: object) => unknown)(input, call);
   });
 }
 
 // Before its write, a handler uses only these parts.
 const state = { lock: () => undefined };
-const parts = { clock: systemClock, rng: systemRng, state, reads: { onServiceChanged: () => undefined } } as never;
+const capture = (command: Command, call: { onCommand(command: Command): void }) =>
+  new Promise(() => call.onCommand(command));
+const writes = { write: capture, writeAndReply: capture };
+const parts = {
+  clock: systemClock,
+  rng: systemRng,
+  state,
+  writes,
+  reads: { onServiceChanged: () => undefined },
+} as never;
 const HANDLERS: Partial<Handlers> = {
   ...keyHandlers(parts),
   ...leaseHandlers({ ...(parts as object), claims: new LockClaims(parts) } as never),
   ...serviceHandlers(parts),
-  ...machineHandlers({ members: () => [] } as never),
+  ...machineHandlers({ members: () => [], writes } as never),
   ...tokenHandlers(parts),
 };
 

@@ -10,7 +10,7 @@ import {
   type TxnCommand,
 } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
-import { decodeBody } from "../dispatch/dispatcher.ts";
+import { decodeBody } from "../dispatch/input.ts";
 import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { callersIdOf } from "../dispatch/request-id.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";

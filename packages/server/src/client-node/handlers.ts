@@ -3,7 +3,7 @@ import { type Consistency, type OperationInput, type OperationName, ROUTES } fro
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
-import { bodyBytes } from "../dispatch/dispatcher.ts";
+import { bodyBytes } from "../dispatch/input.ts";
 import { share } from "../dispatch/json-chunks.ts";
 import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { Shared } from "../dispatch/shared.ts";

@@ -5,8 +5,8 @@ import { operationNamed } from "@dister/types/internal/api";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call } from "../dispatch/call.ts";
-import { decodeBody } from "../dispatch/dispatcher.ts";
 import { fingerprintOf } from "../dispatch/fingerprint.ts";
+import { decodeBody } from "../dispatch/input.ts";
 import type { Agent } from "../features/agents/agent.ts";
 import { checkedLoopback } from "../features/health/loopback-checks.ts";
 

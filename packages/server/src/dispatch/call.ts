@@ -1,32 +1,10 @@
-import { type Command, type CommandOutcome, DisterError, type LogId, type Scheduler } from "@dister/types";
-import {
-  type BodyKey,
-  invariant,
-  type OperationInput,
-  type OperationName,
-  type OperationReply,
-  type ReplyMetadata,
-} from "@dister/types/internal";
+import { DisterError, type LogId, type Scheduler } from "@dister/types";
+import type { BodyKey, OperationInput, OperationName, OperationReply, ReplyMetadata } from "@dister/types/internal";
 import type { Answer } from "../gateway/reads.ts";
 import type { Lazy } from "./json-chunks.ts";
 import type { ApiRequest } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
 import { Shared } from "./shared.ts";
-
-/** How a member writes commands to the cluster. */
-export interface Writes {
-  /** As {@link Gateway.write}: every error except `DISTER_ERR_UNKNOWN_OUTCOME` guarantees that nothing was written. */
-  write(command: Command, from?: WriteSource): Promise<CommandOutcome>;
-}
-
-/** The caller on whose behalf a command is written. Writes that the node makes for itself have none. */
-export interface WriteSource {
-  /** The address of the caller. It determines which machine a loopback address in a check refers to. */
-  readonly address: string;
-  readonly requestId?: string | undefined;
-  readonly fingerprint?: number | undefined;
-  readonly auth?: RequestAuth | undefined;
-}
 
 /** Handles one operation, and returns the data of the reply. Lists and objects in the data can be generated while they are sent. */
 export type Handler<Name extends OperationName> = (
@@ -42,7 +20,7 @@ export type Handlers<Subject extends string = string> = {
 /** Stands for data that the transport already has. */
 const REUSED = new Shared(null, 0);
 
-/** What a handler gets for one request: the caller and its rights, a way to write, and fields to fill in for the reply. */
+/** What a handler gets for one request: the caller and its rights, and fields to fill in for the reply. */
 export class Call {
   readonly request: ApiRequest;
   readonly auth: RequestAuth;
@@ -56,9 +34,9 @@ export class Call {
   requestId: string | undefined;
   /** Tells a retry from another request with the same id. */
   fingerprint: number | undefined;
-  readonly #parts: { readonly scheduler: Scheduler; readonly writes?: Writes };
+  readonly #parts: { readonly scheduler: Scheduler };
 
-  constructor(parts: { control: AccessControl; scheduler: Scheduler; writes?: Writes }, request: ApiRequest) {
+  constructor(parts: { control: AccessControl; scheduler: Scheduler }, request: ApiRequest) {
     this.#parts = parts;
     this.request = request;
     this.auth = new RequestAuth(parts.control, request.caller, request.route);
@@ -67,22 +45,6 @@ export class Call {
   /** Aborts when the caller is gone. Pass it to everything that waits. */
   get signal(): AbortSignal {
     return this.request.signal;
-  }
-
-  /** Writes a command if the caller still has the required rights. @throws DisterError as {@link Writes.write}. */
-  async write(command: Command): Promise<CommandOutcome> {
-    const { writes } = this.#parts;
-    invariant(writes !== undefined, "a client node forwards its writes");
-    const { auth, requestId, fingerprint } = this;
-    const outcome = await writes.write(command, { address: auth.caller.address, requestId, fingerprint, auth });
-    this.logId = outcome.logId;
-    return outcome;
-  }
-
-  /** As {@link write}, but returns the usual reply of a write: its log id and the number of changes. */
-  async writeAndReply(command: Command): Promise<{ logId: LogId; changed: number }> {
-    const { logId, changed } = await this.write(command);
-    return { logId, changed };
   }
 
   /**

@@ -1,18 +1,17 @@
 import { type Clock, type ClusterId, DisterError, isDisterError, type Logger, type Scheduler } from "@dister/types";
 import { type AccountName, type Caller, ROUTES } from "@dister/types/internal";
-import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
-import { parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
+import { operationNamed } from "@dister/types/internal/api";
 import type { Metrics } from "../metrics/metrics.ts";
-import { Call, type Handlers, type Writes } from "./call.ts";
+import { andThen, type Soon } from "./and-then.ts";
+import { Call, type Handlers } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
-import { compiled } from "./compiled.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { Gathering } from "./gathering.ts";
+import { type Input, readInput, receive } from "./input.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";
-import { decodeUtf8, parseJson } from "./json-text.ts";
 import { type ApiRequest, CALLER_GONE, type ErrorReply, errorBody, type Reply } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
-import { callersIdOf, requestIdOf, withCallersId } from "./request-id.ts";
+import { callersIdOf, withCallersId } from "./request-id.ts";
 
 interface SharedParts {
   readonly control: AccessControl;
@@ -29,34 +28,34 @@ interface SharedParts {
  */
 export type DispatcherParts = SharedParts &
   (
-    | { readonly handlers: Handlers; readonly writes: Writes; readonly forward?: undefined }
+    | { readonly handlers: Handlers; readonly forward?: undefined }
     | { readonly handlers: Partial<Handlers>; readonly forward: (call: Call, body: unknown) => Promise<unknown> }
   );
 
-/** Larger bodies are parsed, validated, and handled in separate slices. */
-const SMALL_BODY_BYTES = 64 * 1024;
+type AnyHandler = (input: object, call: Call) => unknown;
+
 /**
- * Lease renewals within this many milliseconds are batched, and share one read barrier and one call to the leader. A renewal on
- * its own costs two round trips.
+ * The calls of batched routes that arrive within this many milliseconds share one read barrier, and reach their handlers together.
+ * A call on its own costs two round trips to the leader.
  */
-const RENEWALS_MS = 100;
+const BATCH_MS = 100;
 /** Estimated fixed memory of a large reply, in addition to its data. */
 const REPLY_BYTES = 16 * 1024;
 
 /**
- * Processes every API request, whatever its transport. It identifies the caller and reserves resources for the request, reads and
- * validates the request, checks the caller's rights, runs the handler, and checks the rights again. It then writes the audit
- * record, replies, and updates the metrics. It is the only place that turns an error into a reply.
+ * Processes every API request, whatever its transport, in four stages: admit, read the input, authorize, and handle. It then checks
+ * the rights of a read again, writes the audit record, replies, and updates the metrics. What differs between operations is stated
+ * in `ROUTES` and `OPERATIONS`. This is the only place that turns an error into a reply.
  */
 export class Dispatcher {
   readonly #parts: DispatcherParts;
-  readonly #renewals: Gathering;
+  readonly #batch: Gathering;
   #isStopped = false;
   #openCount = 0;
 
   constructor(parts: DispatcherParts) {
     this.#parts = parts;
-    this.#renewals = new Gathering(parts.clock, RENEWALS_MS);
+    this.#batch = new Gathering(parts.clock, BATCH_MS);
   }
 
   /** Number of requests that wait, run, or stream. */
@@ -119,60 +118,63 @@ export class Dispatcher {
     this.#isStopped = true;
   }
 
+  /** A stage returns a promise only if it has to wait, and only then is it awaited. See {@link andThen}. */
   async #run(call: Call): Promise<unknown> {
-    const { request, auth } = call;
-    const { control, handlers, forward, scheduler } = this.#parts;
-    const operation = operationNamed(request.operation);
-    const { effect, route } = ROUTES[request.operation];
+    const admitting = this.#admit(call);
+    if (admitting !== undefined) await admitting;
+
+    const { handlers, forward, scheduler } = this.#parts;
+    const handler = handlers[call.request.operation] as AnyHandler | undefined;
+    if (handler === undefined) return andThen(receive(call), ({ sent }) => forward?.(call, sent));
+
+    const reading = readInput(call, scheduler);
+    const input = reading instanceof Promise ? await reading : reading;
+
+    const authorizing = this.#authorize(call, input);
+    if (authorizing !== undefined) await authorizing;
+
+    return await this.#handle(call, input, handler);
+  }
+
+  /** Identifies the caller, and reserves resources for the request in its account. */
+  #admit({ request, auth }: Call): Soon<void> {
     if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
+    if (operationNamed(request.operation).needs === "public") return;
+    return request.account.open(auth.identify(), ROUTES[request.operation].effect);
+  }
 
-    // The usual path avoids `await`, because each one adds a tenth to the cost of a small read.
-    const identifying = operation.needs === "public" ? undefined : request.account.open(auth.identify(), effect);
-    if (identifying !== undefined) await identifying;
-
-    let sent = effect === "read" ? undefined : request.body(operation.body?.limits ?? SMALL_BODY);
-    if (sent instanceof Promise) sent = await sent;
-    // A body that was ignored could hold a condition, such as `dryRun`, without which the caller does not want the deletion.
-    if (sent !== undefined && route.startsWith("DELETE"))
-      throw new DisterError("DISTER_ERR_BODY", { reason: "DELETE takes none. Put the parameters into the query" });
-    const query = parseOrThrow(compiled(operation.query), request.query, "query");
-    if (effect !== "read") {
-      for (const value of Object.values(query as object))
-        if (Array.isArray(value) && value.length > 1) request.account.addNames(value.length);
-    }
-    if (effect === "command") call.requestId = requestIdOf(request);
-    call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
-    if (call.waitMs > 0 || operation.stream !== undefined) request.account.wait();
-    if (call.waitMs > 0 || operation.stream === "events") request.hold?.(call.waitMs);
-
-    const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
-    const isCompared = call.requestId !== undefined && callersIdOf(request) !== undefined;
-    if (handler === undefined) return forward?.(call, sent);
-    const isLarge = sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES;
-    if (isLarge) await scheduler.next(request.account.caller);
-    const decoded = operation.body && decodeBody(sent, operation.body.limits);
-    if (isLarge) await scheduler.next(request.account.caller);
-    const input = { query, body: operation.body?.parse(decoded, query) };
-    if (isLarge) await scheduler.next(request.account.caller);
-
-    if (operation.needs !== "public") {
-      const needs = operation.needs(input);
-      // These calls are not commands, so the state machine does not check their rights again. They need the current rules now.
-      const needsBarrier =
-        (effect === "renewal" || effect === "once") && (!operation.worksAlone || control.authorizer.isOn);
-      if (request.operation.startsWith("lease.renew")) await this.#renewals.join();
-      if (needsBarrier) await control.authorizer.refresh();
-      const authorizing = auth.require(needs);
-      if (authorizing !== undefined) await authorizing;
+  /** Checks the rights of the caller, and decides whether the request is audited. */
+  #authorize({ request, auth }: Call, input: Input): Soon<void> {
+    const operation = operationNamed(request.operation);
+    if (operation.needs === "public") return;
+    const { effect, isBatched } = ROUTES[request.operation];
+    const needs = operation.needs(input);
+    // These calls are not commands, so the state machine does not check their rights again. They need the current rules now.
+    const needsBarrier =
+      (effect === "renewal" || effect === "once") && (!operation.worksAlone || this.#parts.control.authorizer.isOn);
+    const checking = needsBarrier ? this.#catchUp(isBatched).then(() => auth.require(needs)) : auth.require(needs);
+    return andThen(checking, () => {
       auth.isAudited = effect === "read" ? needs[0]?.right === "admin" : effect !== "renewal";
       auth.isReading = effect === "read";
-    }
-    // The hash comes last, so that a refused request does not cost one.
-    if (isCompared) call.fingerprint = request.fingerprint ?? fingerprintOf(request.operation, query, decoded);
-    if (isCompared && isLarge) await scheduler.next(request.account.caller);
-    const message = operation.stream && request.withoutStreams[operation.stream];
+    });
+  }
+
+  /** Resolves when this node knows the current access rules. */
+  async #catchUp(isBatched: boolean): Promise<void> {
+    if (isBatched) await this.#batch.join();
+    await this.#parts.control.authorizer.refresh();
+  }
+
+  /** Runs the handler. A write with the caller's own request id gets its fingerprint only now, so that a refused one costs no hash. */
+  #handle(call: Call, { query, body, decoded, isLarge }: Input, handler: AnyHandler): unknown {
+    const { request } = call;
+    const { stream } = operationNamed(request.operation);
+    const message = stream && request.withoutStreams[stream];
     if (message !== undefined) throw new DisterError("DISTER_ERR_ROUTE", {}, { message });
-    return await handler(input, call);
+    if (call.requestId === undefined || callersIdOf(request) === undefined) return handler({ query, body }, call);
+    call.fingerprint = request.fingerprint ?? fingerprintOf(request.operation, query, decoded);
+    const turn = isLarge ? this.#parts.scheduler.next(request.account.caller) : undefined;
+    return andThen(turn, () => handler({ query, body }, call));
   }
 
   /** Sends the values of a stream. An error before the first value is thrown, so that it sets the status of the reply. */
@@ -261,18 +263,4 @@ function reserve({ account }: ApiRequest, value: unknown): void {
 
 function abortError({ reason }: AbortSignal): DisterError {
   return isDisterError(reason) ? reason : CALLER_GONE;
-}
-
-/** Parses a JSON body. For an operation that takes raw bytes, returns the bytes. */
-export function decodeBody(sent: unknown, limits: BodyLimits): unknown {
-  if (limits.valuesMax === undefined) return bodyBytes(sent, limits);
-  return sent instanceof Uint8Array ? parseJson(decodeUtf8(sent), limits) : sent;
-}
-
-/** Returns a body as the bytes that an HTTP request would have carried, even if it arrived as a parsed value. */
-export function bodyBytes(sent: unknown, { valuesMax }: BodyLimits): Uint8Array {
-  if (sent === undefined) return new Uint8Array(0);
-  if (sent instanceof Uint8Array) return sent;
-  if (valuesMax !== undefined) return Buffer.from(JSON.stringify(sent));
-  return Buffer.from(parseOrThrow(ValueSchema, sent, "value"));
 }

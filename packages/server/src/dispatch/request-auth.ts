@@ -134,18 +134,10 @@ export class RequestAuth {
     }
   }
 
-  /**
-   * Runs a write after checking the caller's rights. The write receives the policy that
-   * allowed it. If the access rules change before the write is applied, this checks the rights again and retries once.
-   */
-  async write<T>(write: (policy: Policy) => Promise<T>): Promise<T> {
+  /** As {@link confirm}, before a write. A write that has required no permission would be open to everyone. */
+  confirmWrite(): Policy {
     invariant(this.#needs.length > 0, "a write declares its needs");
-    try {
-      return await write(this.confirm());
-    } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_RULES_CHANGED")) throw error;
-      return write(this.confirm());
-    }
+    return this.confirm();
   }
 
   /**

@@ -3,8 +3,8 @@ import type { Caller, HttpAdapter } from "@dister/types/internal";
 import { isOwnMachine } from "@dister/types/internal/addresses";
 import { sleep } from "@dister/types/internal/timers";
 import type { MemberState } from "../cluster/member-state.ts";
-import type { Writes } from "../dispatch/call.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
+import type { Writes } from "../dispatch/writes.ts";
 import { Agent, type AgentLink } from "../features/agents/agent.ts";
 import { AgentRegistry } from "../features/agents/agent-registry.ts";
 import { AgentServer } from "../features/agents/agent-server.ts";
@@ -24,7 +24,7 @@ interface MemberParts {
   readonly peers: Peers;
   readonly reads: Reads;
   readonly writes: Writes;
-  readonly write: AgentWrite;
+  readonly asAgent: AgentWrite;
   readonly control: AccessControl;
 }
 
@@ -77,7 +77,7 @@ export class MemberAgents {
     const link: AgentLink = { call: async (name, request) => this.handlers[name](request, this.#asCaller()) };
     const onStart = (): void => void this.#sendHeartbeats(clock);
     this.own = new Agent(
-      { link, write: parts.write, self, identity, network, clock, rng, logger, onStart },
+      { link, write: parts.asAgent, self, identity, network, clock, rng, logger, onStart },
       { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
     );
   }

@@ -1,4 +1,4 @@
-import { type CommandOutcome, logIdIndex, type NodeId } from "@dister/types";
+import { logIdIndex } from "@dister/types";
 import type { MemberEvent } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
@@ -7,12 +7,12 @@ import type { MemberState } from "../cluster/member-state.ts";
 import type { MembershipManager } from "../cluster/membership/membership-manager.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { MemberAuthorizer } from "../dispatch/authorizer.ts";
-import type { Handlers, Writes } from "../dispatch/call.ts";
+import type { Handlers } from "../dispatch/call.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
-import type { Policy } from "../dispatch/policy.ts";
 import { RecentAudit } from "../dispatch/recent-audit.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
 import { UnappliedRules } from "../dispatch/unapplied-rules.ts";
+import { Writes } from "../dispatch/writes.ts";
 import { Backups } from "../features/admin/backups.ts";
 import { adminHandlers } from "../features/admin/handlers.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
@@ -22,7 +22,7 @@ import { machineHandlers } from "../features/agents/handlers.ts";
 import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
-import { withCheckingMember } from "../features/health/loopback-checks.ts";
+import { loopbackLocator } from "../features/health/loopback-checks.ts";
 import { keyHandlers } from "../features/keys/handlers.ts";
 import { leaseHandlers } from "../features/leases/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
@@ -50,9 +50,6 @@ import { MemberAgents } from "./member-agents.ts";
 import { MemberBackend } from "./member-backend.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
-
-/** Client addresses of programs on this machine. */
-const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:127.0.0.1"]);
 
 /** The parts of a member that exist without its API. */
 export interface ClusterParts {
@@ -82,13 +79,15 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
-  const writes = memberWrites(self.id, { member, state, reads }, options.checks?.loopbackNames);
+  const members = () => member.current?.raft.membership.members ?? [];
+  const locate = loopbackLocator(self.id, members, options.checks?.loopbackNames);
+  const writes = new Writes({ member, state, reads, locate });
   const recentAudit = new RecentAudit();
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
-  const write = agentWrite(() => dispatcher, accounts, options.agent?.token);
-  const agents = new MemberAgents(components, { member, peers, reads, writes, write, control }, options);
+  const asAgent = agentWrite(() => dispatcher, accounts, options.agent?.token);
+  const agents = new MemberAgents(components, { member, peers, reads, writes, asAgent, control }, options);
   const clients = new ClientNodes({ state, member, agents: agents.server, accounts, clock });
   const subscribers = new Subscribers({ state, accounts, clock });
   const propagation = new PropagationTracker({
@@ -104,27 +103,34 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const { requiresTokens } = options.api;
-  const members = () => member.current?.raft.membership.members ?? [];
   const { group } = identity.current;
   const handlers: Handlers = {
-    ...keyHandlers({ state, reads, watches }),
+    ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
-    ...leaseHandlers({ state, reads, claims, member, peers, clock }),
-    ...serviceHandlers({ state, reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
+    ...leaseHandlers({ state, reads, writes, claims, member, peers, clock }),
+    ...serviceHandlers({
+      state,
+      writes,
+      reads: memberServiceReads(state, reads),
+      watches,
+      propagation,
+      network,
+      rng,
+      clock,
+    }),
     ...healthHandlers({ peers, reads, clock }),
-    ...machineHandlers({ self: self.id, state, members, reads, transport, network, propagation }),
+    ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
-    ...ownerHandlers({ state, reads }),
+    ...ownerHandlers({ state, reads, writes }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };
 
   const dispatcher: Dispatcher = new Dispatcher({
     handlers,
-    writes,
     control,
     cluster: () => self.cluster,
     metrics,
@@ -194,33 +200,6 @@ function memberControl(
     audit: (record) => {
       recentAudit.add(record);
       api.audit?.(record);
-    },
-  };
-}
-
-function memberWrites(
-  self: NodeId,
-  { member, state, reads }: Pick<NodeComponents, "state"> & { member: ClusterParts["member"]; reads: Reads },
-  loopbackNames: readonly string[] = [],
-): Writes {
-  /** Returns the member that runs on the machine of a caller. */
-  const memberAt = (address: string): NodeId | undefined =>
-    OWN_MACHINE.has(address)
-      ? self
-      : member.services.raft.membership.members.find((one) => one.address.host === address)?.id;
-  return {
-    write(command, { address, requestId, fingerprint, auth } = { address: "" }) {
-      const propose = (policy?: Policy): Promise<CommandOutcome> => {
-        const confined = policy?.confined?.confine(command, state) ?? command;
-        const checking = memberAt(address);
-        const final = withCheckingMember(confined, checking, checking === self ? loopbackNames : []);
-        return member.services.gateway.write(final, requestId, policy?.authorization, fingerprint);
-      };
-      const write = (policy?: Policy): Promise<CommandOutcome> => {
-        if (!policy?.confined?.dependsOnState(command)) return propose(policy);
-        return Promise.resolve(reads.ready("linearizable")).then(() => propose(policy));
-      };
-      return auth === undefined ? Promise.resolve(undefined).then(write) : auth.write(write);
     },
   };
 }

@@ -21,9 +21,9 @@ import {
   type ServiceReport,
 } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
-import type { Writes } from "../dispatch/call.ts";
 import type { LeaseOwners, Policy } from "../dispatch/policy.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
+import type { WriteSource, Writes } from "../dispatch/writes.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import type { PropagationTracker } from "../features/watches/propagation.ts";
@@ -90,7 +90,7 @@ export class MemberBackend implements Backend {
 
   open(caller: Caller, name: string): BackendCall {
     const { control, writes } = this.#parts;
-    const { secret, address } = caller;
+    const { secret } = caller;
     const auth = new RequestAuth(control, new AdapterCaller(caller, control), name);
     /** Returns the caller's policy, or undefined for a caller without a token that has no rights. */
     const policyIfAny = (): Policy | undefined => {
@@ -101,20 +101,18 @@ export class MemberBackend implements Backend {
         throw error;
       }
     };
-    let logId: LogId | undefined;
+    const source: WriteSource = { auth };
     return {
       identify: () => auth.identify(),
       require: (needs) => auth.require(needs),
       allows: (need) => auth.confirm().allows(need, this.#parts.state),
       prefixes: (right) => policyIfAny()?.prefixes(right) ?? [],
       names: (right) => policyIfAny()?.names(right) ?? [],
-      write: async (command) => {
+      write: (command) => {
         auth.isAudited = true;
-        const outcome = await writes.write(command, { address, auth });
-        logId = outcome.logId;
-        return outcome;
+        return writes.write(command, source);
       },
-      end: (outcome) => auth.end(outcome, logId),
+      end: (outcome) => auth.end(outcome, source.logId),
     };
   }
 

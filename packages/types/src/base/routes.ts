@@ -13,13 +13,15 @@ export type Effect = "read" | "command" | "renewal" | "once";
 /** Method and path. A name in braces is a parameter. */
 export type Route = `${"GET" | "POST" | "PUT" | "DELETE"} /${string}`;
 
-const effect = (effect: Effect) => (route: Route) => ({ effect, route, isInternal: false });
+const effect = (effect: Effect) => (route: Route) => ({ effect, route, isInternal: false, isBatched: false });
 const read = effect("read");
 const command = effect("command");
 const renewal = effect("renewal");
 const once = effect("once");
 /** Marks an operation that only dister's own programs call. OpenAPI and the references then promise nothing about it. */
 const internal = (entry: ReturnType<typeof read>) => ({ ...entry, isInternal: true });
+/** Marks a frequent renewal that may wait briefly, so that it shares its round trips to the leader with others. */
+const batched = (entry: ReturnType<typeof read>) => ({ ...entry, isBatched: true });
 
 /**
  * The route table: the names of all operations, with what a client needs to send them. `OPERATIONS` of
@@ -48,8 +50,8 @@ export const ROUTES = Object.freeze({
   "lease.create": command("POST /api/v1/leases"),
   "lease.get": read("GET /api/v1/leases/{id}"),
   "lease.end": command("DELETE /api/v1/leases/{id}"),
-  "lease.renew": renewal("POST /api/v1/leases/{id}/renew"),
-  "lease.renewMany": renewal("POST /api/v1/batch/renew-leases"),
+  "lease.renew": batched(renewal("POST /api/v1/leases/{id}/renew")),
+  "lease.renewMany": batched(renewal("POST /api/v1/batch/renew-leases")),
   "lock.list": read("GET /api/v1/locks"),
   "lock.get": read("GET /api/v1/locks/{name}"),
   "lock.acquire": command("POST /api/v1/locks/{name}"),

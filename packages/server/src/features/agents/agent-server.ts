@@ -19,9 +19,9 @@ import { type AgentClaim, type AgentNode, conflict, type Machine, type Permissio
 import { isOwnMachine } from "@dister/types/internal/addresses";
 import { parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { type NameRecords, renameObstacle } from "../../cluster/membership/renaming.ts";
-import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
 import { tokenOf } from "../../dispatch/token-secret.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { LeaderCaller } from "../../gateway/retry.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
@@ -108,7 +108,7 @@ export class AgentServer {
     if (reason !== undefined) throw conflict("nameFree", reason);
     const old = state.machine(name);
     if (old === undefined && !claim.isMember) assertRoomForMachine(host, state.machines());
-    const writer = { address: from.ip, auth };
+    const writer = auth && { auth };
     if (!this.#hasJoined(request, claim, old) || this.#leaseOf(old)!.ttlMs !== request.leaseMs) {
       // Called only to validate: the name and the address become part of instances, so they must be valid there.
       checksInstance(claim, undefined);
@@ -159,7 +159,7 @@ export class AgentServer {
   async agentStops(request: AgentCredentials, from: From): Promise<void> {
     const auth = await this.#authorize(request, from);
     const { agent } = this.#ownMachine(request, from);
-    await this.#parts.writes.write({ type: "machineStop", agent: agent! }, { address: from.ip, auth });
+    await this.#parts.writes.write({ type: "machineStop", agent: agent! }, auth && { auth });
   }
 
   /** Handles `agent.instances`. */
@@ -239,7 +239,7 @@ export class AgentServer {
     if (obstacle !== undefined) throw keptName(record.name, obstacle);
     try {
       const auth = await this.#authorize(request, from);
-      await writes.write({ type: "machineRename", from: record.name, name, agent }, { address: from.ip, auth });
+      await writes.write({ type: "machineRename", from: record.name, name, agent }, auth && { auth });
     } catch (error) {
       throw isDisterError(error, "DISTER_ERR_FORBIDDEN")
         ? keptName(record.name, String(error.details["reason"]))

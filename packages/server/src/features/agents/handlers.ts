@@ -9,6 +9,7 @@ import { conflict, type Machine, type OperationInput, type OperationReply } from
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { containsText, pageOf } from "../../dispatch/page.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { roleName } from "../../peers/role-names.ts";
 import { withPropagation } from "../services/handlers.ts";
@@ -22,6 +23,7 @@ interface MachineParts {
   readonly state: StateReader;
   readonly members: () => readonly Member[];
   readonly reads: Pick<Reads, "ready" | "answer">;
+  readonly writes: Writes;
   readonly transport: Pick<Transport, "isUp">;
   readonly network: Pick<HostNetwork, "lookup">;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
@@ -38,7 +40,7 @@ interface Placed {
 }
 
 export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, "machine.leave"> {
-  const { state, members, reads } = parts;
+  const { state, members, reads, writes } = parts;
   return {
     "machine.list": async ({ query }, call) => {
       await reads.ready("local");
@@ -61,13 +63,16 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
       if (mode !== "active") assertOneMachine(name, parts);
       const found = members().find((member) => isSameName(member.name, name));
       const member = found && (await resolvedMachine(found, parts));
-      const written = await call.writeAndReply({
-        type: "machineMode",
-        name: found?.name ?? name,
-        mode,
-        reason,
-        member,
-      });
+      const written = await writes.writeAndReply(
+        {
+          type: "machineMode",
+          name: found?.name ?? name,
+          mode,
+          reason,
+          member,
+        },
+        call,
+      );
       // Collect all instances of the machine, not only changed ones: a repeated drain changes nothing, but must wait for the same
       // callers.
       const keys = machineKeys({ name, aliases: [], ...state.machine(name), ...member });

@@ -1,6 +1,20 @@
-import { type Command, DisterError, type NodeId } from "@dister/types";
+import { type Command, DisterError, type Member, type NodeId } from "@dister/types";
 import { type Check, checksOf, type InstanceConfig } from "@dister/types/internal";
 import { isOwnMachine, urlAddress } from "@dister/types/internal/addresses";
+
+/** Client addresses of programs on this machine. */
+const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:127.0.0.1"]);
+
+/**
+ * Returns a function that applies {@link withCheckingMember} to a command, with the member on the machine of its caller.
+ * @param loopbackNames - the other names that mean loopback on this machine.
+ */
+export function loopbackLocator(self: NodeId, members: () => readonly Member[], loopbackNames: readonly string[] = []) {
+  return (command: Command, address: string): Command => {
+    const member = OWN_MACHINE.has(address) ? self : members().find((one) => one.address.host === address)?.id;
+    return withCheckingMember(command, member, member === self ? loopbackNames : []);
+  };
+}
 
 /**
  * Sets `member` on each instance in a command that is checked at a loopback address. Only that member can run the check, because

@@ -24,6 +24,7 @@ import { asBuffer } from "@dister/types/internal/platform";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
 import { Shared, WeakValues } from "../../dispatch/shared.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { type KvPage, readPage } from "../watches/key-page.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
@@ -32,6 +33,7 @@ import { deleteCommand, setCommand } from "./commands.ts";
 interface KeyParts {
   readonly state: StateReader;
   readonly reads: Reads;
+  readonly writes: Writes;
   readonly watches: Pick<MemberWatches, "beforeRead">;
 }
 
@@ -42,7 +44,7 @@ interface ReadQuery extends WaitingRead {
 
 type KeyQuery = ReadQuery & { readonly key: string };
 
-export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "counter" | "txn"> {
+export function keyHandlers({ state, reads, writes, watches }: KeyParts): Handlers<"kv" | "counter" | "txn"> {
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
@@ -76,13 +78,13 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     return call.accept(reads.answer(state.readTxn(txn), "linearizable"));
   };
 
-  const write = async (command: Command, call: Call) => {
-    const { logId, changed, failed } = await call.write(command);
+  const writeOrConflict = async (command: Command, call: Call) => {
+    const { logId, changed, failed } = await writes.write(command, call);
     if (failed !== undefined) throw conflictOf((command as TxnCommand).compare[failed]!, state);
     return "ttlMs" in command ? { logId, changed, lease: logId } : { logId, changed };
   };
   const set = async (command: Command, call: Call) => {
-    const written = await write(command, call);
+    const written = await writeOrConflict(command, call);
     return Object.assign(written, { modifyIndex: logIdIndex(written.logId) });
   };
 
@@ -108,24 +110,24 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
       return shared(viewPage(result, page), query, () => [page, ...pageVersion(result)]);
     },
     "kv.setMany": ({ query, body }, call) => set(setCommand(body, query), call),
-    "kv.deleteMany": ({ query, body }, call) => write(deleteCommand(body, query), call),
-    "kv.purge": ({ body: keys }, call) => write({ type: "kvPurge", keys }, call),
+    "kv.deleteMany": ({ query, body }, call) => writeOrConflict(deleteCommand(body, query), call),
+    "kv.purge": ({ body: keys }, call) => writeOrConflict({ type: "kvPurge", keys }, call),
 
     "kv.set": ({ query: { key, ...query }, body }, call) => {
       const bytes = asBuffer(body);
       if (isUtf8(bytes) && !bytes.includes(0)) return set(setCommand([[key, bytes.toString()]], query), call);
       return set(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
     },
-    "kv.delete": ({ query: { key, ...query } }, call) => write(deleteCommand([key], query), call),
+    "kv.delete": ({ query: { key, ...query } }, call) => writeOrConflict(deleteCommand([key], query), call),
 
     "counter.add": async ({ query, body }, call) => {
-      const { logId, changed, records } = await call.write({ type: "kvAdd", ...query, ...body });
+      const { logId, changed, records } = await writes.write({ type: "kvAdd", ...query, ...body }, call);
       return { logId, changed, modifyIndex: logIdIndex(logId), value: Number(records![0]!.value) };
     },
 
     "txn.run": async ({ body: command }, call) => {
       await assertIndexes(command, { state, reads });
-      const outcome = await (onlyReads(command) ? readTxn(command, call) : call.write(command));
+      const outcome = await (onlyReads(command) ? readTxn(command, call) : writes.write(command, call));
       const ran = outcome.failed === undefined ? command.then : command.else;
       call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
       return viewTxn(command, outcome);

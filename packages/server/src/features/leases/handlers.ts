@@ -4,6 +4,7 @@ import type { MemberState } from "../../cluster/member-state.ts";
 import type { Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";
 import type { Policy } from "../../dispatch/policy.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import type { PeerReply } from "../../peers/peer-calls.ts";
@@ -27,11 +28,20 @@ interface LeaseParts extends LeaderCaller {
     | "kv"
   >;
   readonly reads: Reads;
+  readonly writes: Writes;
   readonly claims: LockClaims;
   readonly member: MemberState<{ readonly leases: LeaseKeeper }>;
 }
 
-export function leaseHandlers({ state, reads, claims, member, peers, clock }: LeaseParts): Handlers<"lease" | "lock"> {
+export function leaseHandlers({
+  state,
+  reads,
+  writes,
+  claims,
+  member,
+  peers,
+  clock,
+}: LeaseParts): Handlers<"lease" | "lock"> {
   /** Yields the details of each lease while the reply is sent. Leases that have ended in the meantime are skipped. */
   function* detailsOf(times: Readonly<PeerReply<"lease.left">>, policy: Policy) {
     for (const [id, leftMs] of times) {
@@ -64,12 +74,13 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
       return { items: detailsOf(items, call.auth.confirm()), next };
     },
     "lease.create": async ({ body: { ttlMs } }, call) => {
-      const { logId } = await call.write({ type: "txn", compare: [], then: [], else: [], ttlMs });
+      const { logId } = await writes.write({ type: "txn", compare: [], then: [], else: [], ttlMs }, call);
       return { id: logId, ttlMs, logId };
     },
     "lease.renew": async ({ query: { id } }) => viewLease((await member.services.leases.renew([id]))[0]!),
     "lease.renewMany": async ({ body }) => ({ items: (await member.services.leases.renew(body)).map(viewLease) }),
-    "lease.end": ({ query }, call) => call.writeAndReply({ type: "leaseEnd", leases: query.id, isExpiry: false }),
+    "lease.end": ({ query }, call) =>
+      writes.writeAndReply({ type: "leaseEnd", leases: query.id, isExpiry: false }, call),
 
     "lock.get": async ({ query: { name } }) => {
       await reads.ready("linearizable");
@@ -92,7 +103,7 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
     "lock.release": async ({ query: { name, lease, token } }, call) => {
       const compare = token ? [{ field: "token", name, is: "=", to: token } as const] : [];
       const then = [{ type: "unlock", name, lease, ...(token && { isForced: true as const }) } as const];
-      const { logId, changed, failed } = await call.write({ type: "txn", compare, then, else: [] });
+      const { logId, changed, failed } = await writes.write({ type: "txn", compare, then, else: [] }, call);
       if (failed !== undefined) throw conflictOf(compare[failed]!, state);
       return { logId, changed };
     },

@@ -2,8 +2,9 @@ import { type Clock, DisterError, isDisterError, type LeaseId, type LogId, type 
 import { NEW_LEASE } from "@dister/types/internal";
 import type { LockRequest } from "@dister/types/internal/schemas";
 import type { MemberState } from "../../cluster/member-state.ts";
-import type { Call, Writes } from "../../dispatch/call.ts";
+import type { Call } from "../../dispatch/call.ts";
 import { callersIdOf } from "../../dispatch/request-id.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
@@ -57,7 +58,7 @@ export class LockClaims {
     const newLease = ttlMs === undefined ? {} : { ttlMs };
     const written = (await this.#isClaimed(request, call))
       ? undefined
-      : await call.write({ type: "txn", compare: [], then: [claim], else: [], ...newLease });
+      : await this.#parts.writes.write({ type: "txn", compare: [], then: [claim], else: [], ...newLease }, call);
     // Only one change means that the lease was created but the claim was refused. That lease has already ended.
     if (ttlMs !== undefined && written?.changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
     const lease = request.lease ?? written!.logId;

@@ -2,19 +2,20 @@ import { instanceKey } from "@dister/model/services";
 import { LIMITS, type StateReader } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { fullestOwners } from "./fullest-owners.ts";
 
 /** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.remove`. */
 const NAMES_MAX = 20;
 
-export function ownerHandlers({
-  state,
-  reads,
-}: {
+interface OwnerParts {
   readonly state: StateReader;
   readonly reads: Reads;
-}): Handlers<"owner"> {
+  readonly writes: Writes;
+}
+
+export function ownerHandlers({ state, reads, writes }: OwnerParts): Handlers<"owner"> {
   /**
    * Generates the keys of an owner in batches. It reads all keys, a page in each turn. The pages leave out the reserved keys,
    * which belong to their service and must outlast the token that wrote them.
@@ -43,10 +44,11 @@ export function ownerHandlers({
       const held = { ...holdingsOf(state, owner), keys: summary([]) };
       for await (const keys of keysOf(owner, call)) {
         held.keys = { count: held.keys.count + keys.length, first: summary([...held.keys.first, ...keys]).first };
-        if (!dryRun) await call.write({ type: "ownerRemove", owner, keys });
+        if (!dryRun) await writes.write({ type: "ownerRemove", owner, keys }, call);
       }
       if (dryRun) return held;
-      while ((await call.write({ type: "ownerRemove", owner, keys: [] })).changed > 0) call.signal.throwIfAborted();
+      while ((await writes.write({ type: "ownerRemove", owner, keys: [] }, call)).changed > 0)
+        call.signal.throwIfAborted();
       return held;
     },
   };

@@ -1,6 +1,7 @@
 import type { ServiceSpec, StateReader } from "@dister/types";
 import { type OperationInput, type OperationReply, withoutLoopback } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
 import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
@@ -8,30 +9,38 @@ import { serviceReadHandlers } from "./read-handlers.ts";
 
 interface ServiceParts extends BalanceParts {
   readonly state: StateReader;
+  readonly writes: Writes;
   readonly watches: Pick<MemberWatches, "beforeRead">;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
 }
 
 export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "instance" | "balance"> {
+  const { writes } = parts;
   const permitted = (services: readonly ServiceSpec[], { auth }: Call) =>
     auth.confirm().allows({ right: "checks" }, parts.state) ? services : services.map(withoutLoopback);
   const register = ({ query, body }: OperationInput<"service.set"> | OperationInput<"service.setMany">, call: Call) =>
-    call.writeAndReply({ type: query.replace ? "serviceSet" : "instanceSet", services: permitted(body, call) });
+    writes.writeAndReply({ type: query.replace ? "serviceSet" : "instanceSet", services: permitted(body, call) }, call);
   return {
     ...serviceReadHandlers(parts.reads, parts.watches),
     ...balanceHandlers(parts),
     "service.set": register,
     "service.setMany": register,
-    "service.delete": ({ query }, call) => call.writeAndReply({ type: "serviceDelete", names: query.name }),
+    "service.delete": ({ query }, call) => writes.writeAndReply({ type: "serviceDelete", names: query.name }, call),
     "instance.set": ({ query: { ifLease }, body }, call) =>
-      call.writeAndReply({ type: "instanceSet", services: permitted(body, call), ifLease }),
+      writes.writeAndReply({ type: "instanceSet", services: permitted(body, call), ifLease }, call),
     "instance.delete": ({ query }, call) =>
-      call.writeAndReply({ type: "instanceDelete", instances: query.id.map((id) => ({ service: query.name, id })) }),
+      writes.writeAndReply(
+        { type: "instanceDelete", instances: query.id.map((id) => ({ service: query.name, id })) },
+        call,
+      ),
     "instance.deleteMany": ({ body }, call) =>
-      call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
+      writes.writeAndReply(
+        { type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) },
+        call,
+      ),
     "instance.setMode": async ({ query, body }, call) => {
       const changes = query.id.map((id) => ({ service: query.name, id, ...body }));
-      const written = await call.writeAndReply({ type: "instanceMode", changes });
+      const written = await writes.writeAndReply({ type: "instanceMode", changes }, call);
       return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWaitMs });
     },
   };

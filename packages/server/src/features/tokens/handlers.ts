@@ -2,12 +2,13 @@ import { nodeOfToken } from "@dister/model/access";
 import { type Clock, DisterError, type Member, type Rng, ROLE, type StateReader } from "@dister/types";
 import { type Access, ANONYMOUS, type Token, type TokenView } from "@dister/types/internal";
 import { isOwnMachine } from "@dister/types/internal/addresses";
-import type { Handlers, Writes } from "../../dispatch/call.ts";
+import type { Handlers } from "../../dispatch/call.ts";
 import { pageOf, sortedPageOf } from "../../dispatch/page.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
 import { newToken, ROOT_TOKEN, serverRootIds, serverRootName } from "../../dispatch/token-secret.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
 interface TokenParts {
@@ -74,7 +75,7 @@ export function tokenHandlers({
         expiresMs: ttlMs === undefined ? 0 : clock.wallMs() + ttlMs,
       });
       recordToken(call.auth, token);
-      await call.write({ type: "tokenAdd", token, isFirst: false });
+      await writes.write({ type: "tokenAdd", token, isFirst: false }, call);
       return { ...viewToken(token), secret };
     },
     "token.list": async ({ query }) =>
@@ -87,15 +88,15 @@ export function tokenHandlers({
         reads.answer({ id: token?.id ?? null, name, rules, usage, memberHost: memberHost(members()) }, "local"),
       );
     },
-    "token.revoke": ({ query }, call) => call.writeAndReply({ type: "tokenDelete", ids: query.id }),
+    "token.revoke": ({ query }, call) => writes.writeAndReply({ type: "tokenDelete", ids: query.id }, call),
 
     "role.list": async ({ query }) => sortedPageOf((await currentAccess()).roles.values(), query, ({ name }) => name),
     "role.set": ({ body }, call) => {
       const { name: _name, ...grants } = body;
       call.auth.grants = grants;
-      return call.writeAndReply({ type: "roleSet", role: body });
+      return writes.writeAndReply({ type: "roleSet", role: body }, call);
     },
-    "role.delete": ({ query }, call) => call.writeAndReply({ type: "roleDelete", names: query.name }),
+    "role.delete": ({ query }, call) => writes.writeAndReply({ type: "roleDelete", names: query.name }, call),
 
     "audit.list": ({ query }) => pageOf(recentAudit.newestFirst(), query),
   };

@@ -12,9 +12,10 @@ import {
   type Token,
 } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
-import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
+import type { Handler, Handlers } from "../../dispatch/call.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
 import { roleName } from "../../peers/role-names.ts";
@@ -80,7 +81,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
         invitation,
       });
       call.auth.changed = [token.name, token.id];
-      await call.write({ type: "tokenAdd", token, isFirst: false });
+      await writes.write({ type: "tokenAdd", token, isFirst: false }, call);
       const servers = serversOf(members()).map((server) => writtenAddress(server.host, server.api));
       const naming = reusable ? { prefix: name } : { name };
       const joinToken = formatJoinToken({ role, ...naming, authority, secret, servers: servers.slice(0, SERVERS_MAX) });
@@ -117,7 +118,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
     "certificate.rotate": async (_input, call) => {
       const { nextAuthority } = await import("@dister/certificates/signing");
       const authority = await nextAuthority(authorityOf(state), signerOf(parts));
-      await call.write({ type: "authoritySet", authority });
+      await writes.write({ type: "authoritySet", authority }, call);
       // The unused invitations are no longer valid, because their join tokens name the old CA.
       await removeInvitations(() => true);
       return { generation: authority.generation, ca: authority.cert };

@@ -4,8 +4,9 @@ import { type Member, type NodeId, ROLE, type StateReader, type Transport } from
 import { conflict } from "@dister/types/internal";
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
 import { tokenOfNode } from "../../cluster/membership/node-token.ts";
-import type { Handler, Writes } from "../../dispatch/call.ts";
+import type { Handler } from "../../dispatch/call.ts";
 import { serverRootIds } from "../../dispatch/token-secret.ts";
+import type { Writes } from "../../dispatch/writes.ts";
 import type { Peers } from "../../peers/peers.ts";
 import { wrongKind } from "./node-handlers.ts";
 

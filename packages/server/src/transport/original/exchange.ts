@@ -5,7 +5,7 @@ import { parse } from "node:querystring";
 import { DisterError } from "@dister/types";
 import type { ApiError, ApiSuccess, BodyKey, Route } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
-import { decodeBody } from "../../dispatch/dispatcher.ts";
+import { decodeBody } from "../../dispatch/input.ts";
 import type { ErrorReply } from "../../dispatch/request.ts";
 import { HttpExchange, sendError } from "../http-exchange.ts";
 import type { HttpListener } from "../http-listener.ts";

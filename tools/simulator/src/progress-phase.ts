@@ -26,7 +26,7 @@ export async function runProgressPhase(cluster: Cluster): Promise<number | undef
   const spareCount = voters.length - (Math.floor(cluster.voters.length / 2) + 1);
   if (spareCount < 1 || !random.chance(0.25)) return undefined;
 
-  const leader = cluster.leader!.machine;
+  const leader = cluster.machineOf(cluster.leader!);
   const broken = new Set([random.chance(0.7) ? leader : random.pick(voters)]);
   if (spareCount > 1 && random.chance(0.5)) broken.add(random.pick(voters));
   const faults = [...broken].map((one) => halfBreak(cluster, one, { variant: random.next(), extra: random.next() }));

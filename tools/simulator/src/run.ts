@@ -162,7 +162,7 @@ function isStable(cluster: Cluster): boolean {
   const { leader } = cluster;
   if (leader === undefined) return false;
   const { term, lastIndex, commitIndex } = leader.status;
-  if (lastIndex !== commitIndex || !cluster.voters.includes(leader.machine)) return false;
+  if (lastIndex !== commitIndex || !cluster.voters.includes(cluster.machineOf(leader))) return false;
   const membership = JSON.stringify(leader.status.membership);
   return availableMembers(cluster).every(({ process }) => {
     if (!process?.raft) return false;

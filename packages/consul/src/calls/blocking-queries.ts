@@ -4,8 +4,9 @@ import type { AdapterReply, AdapterRequest, Backend, BodyKey } from "@dister/typ
 import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
 import { foldedName, pathOf } from "../base/ids.ts";
+import type { ConsulCall } from "./call.ts";
 import { ChangeIndexes } from "./change-indexes.ts";
-import type { ConsulCall, Query } from "./route.ts";
+import type { Query } from "./route.ts";
 import { VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;

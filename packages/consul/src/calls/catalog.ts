@@ -12,7 +12,7 @@ import { isLoopback } from "@dister/types/internal/addresses";
 import { ConsulError, nameTaken } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
-import type { ConsulCall } from "./route.ts";
+import type { ConsulCall } from "./call.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its Consul service id, or by the id of one of its checks. */

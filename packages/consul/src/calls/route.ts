@@ -1,31 +1,9 @@
-import type { CatalogNode } from "@dister/model/consul-catalog";
 import type { WaitTarget } from "@dister/model/watches";
-import type { AdapterReply, Backend, BackendCall, BodyKey, Permission, Right } from "@dister/types/internal";
-import type { Fields } from "../base/fields.ts";
+import type { AdapterReply, Backend, BodyKey, Permission, Right } from "@dister/types/internal";
+import type { ConsulCall } from "./call.ts";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { VisibleNames } from "./visible-names.ts";
-
-/** A request of a known caller. */
-export interface ConsulCall {
-  /** The decoded path after the prefix of the route, with its slashes. */
-  readonly name: string;
-  readonly query: URLSearchParams;
-  readonly address: string;
-  /** The token as it was sent. */
-  readonly secret: string | undefined;
-  readonly access: BackendCall;
-  /** Returns the current record of the node at which the request has arrived. */
-  readonly node: () => CatalogNode;
-  /**
-   * Registers the agent of the node at which the request has arrived, if necessary, and returns the agent's id. Returns undefined
-   * if that node is a member and the request came from another machine.
-   */
-  readonly joinAgent: () => Promise<string | undefined>;
-  body(bytesMax: number): Promise<Buffer>;
-  /** The body as a JSON object. */
-  fields(): Promise<Fields>;
-}
 
 /** A read that can wait for a change of its result. */
 export interface Query {

@@ -1,6 +1,7 @@
 import { LIMITS } from "@dister/types";
 import { unsupported } from "../base/errors.ts";
-import { booleanOf, type ConsulCall } from "../calls/route.ts";
+import type { ConsulCall } from "../calls/call.ts";
+import { booleanOf } from "../calls/route.ts";
 import { type Comparison, type Expression, FilterParser, invalidFilter } from "./filter-parser.ts";
 import { ANY_KEY, type Selectors } from "./selectors.ts";
 

@@ -5,8 +5,8 @@ import { FlagsSchema, isBase64Value, KeySchema, parseOrThrow } from "@dister/typ
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields, parseJson } from "../base/fields.ts";
 import { sessionIdOf } from "../base/session-id.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import {
-  type ConsulCall,
   enclosed,
   json,
   jsonList,

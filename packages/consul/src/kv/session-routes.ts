@@ -5,8 +5,9 @@ import { NS_PER_MS } from "../base/duration.ts";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { leaseIdOf, sessionIdOf } from "../base/session-id.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog } from "../calls/catalog.ts";
-import { type ConsulCall, json, jsonList, type Query, type RouteParts, type Routes } from "../calls/route.ts";
+import { json, jsonList, type Query, type RouteParts, type Routes } from "../calls/route.ts";
 import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "../definitions/checks.ts";
 
 export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });

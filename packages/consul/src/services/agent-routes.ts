@@ -3,17 +3,9 @@ import { type AdapterReply, checksOf } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog, Lookup } from "../calls/catalog.ts";
-import {
-  booleanOf,
-  type ConsulCall,
-  EMPTY,
-  json,
-  jsonFields,
-  jsonList,
-  type RouteParts,
-  type Routes,
-} from "../calls/route.ts";
+import { booleanOf, EMPTY, json, jsonFields, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "../definitions/check-definition.ts";
 import {

@@ -1,8 +1,8 @@
 import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { serviceNameOf } from "../base/ids.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import { entriesOf } from "../calls/catalog.ts";
 import {
-  type ConsulCall,
   enclosed,
   json,
   jsonFields,

@@ -5,7 +5,8 @@ import { isAway } from "@dister/model/services";
 import { type Backend, machineNeeds } from "@dister/types/internal";
 import { isLoopback } from "@dister/types/internal/addresses";
 import { ConsulError } from "../base/errors.ts";
-import { type ConsulCall, EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
+import type { ConsulCall } from "../calls/call.ts";
+import { EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
 
 /**
  * After `consul leave` has removed a machine's instances, the longest time to wait until the programs that call those instances

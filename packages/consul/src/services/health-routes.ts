@@ -1,7 +1,8 @@
 import { type CatalogNode, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { ConsulError } from "../base/errors.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import { entriesIn } from "../calls/catalog.ts";
-import { booleanOf, type ConsulCall, jsonJoined, type Query, type RouteParts, type Routes } from "../calls/route.ts";
+import { booleanOf, jsonJoined, type Query, type RouteParts, type Routes } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import { type Entry, STATUSES } from "../definitions/checks.ts";
 import { Filter } from "../filter/filter.ts";

@@ -13,8 +13,9 @@ import {
   withoutLoopback,
 } from "@dister/types/internal";
 import { serviceIdOf } from "../base/ids.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import type { Lookup } from "../calls/catalog.ts";
-import type { ConsulCall, RouteParts } from "../calls/route.ts";
+import type { RouteParts } from "../calls/route.ts";
 import { allCheckIdsOf, type CheckStatus, type Entry } from "../definitions/checks.ts";
 import { Draft } from "../definitions/draft.ts";
 

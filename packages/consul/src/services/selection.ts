@@ -1,7 +1,8 @@
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { foldedName } from "../base/ids.ts";
+import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog } from "../calls/catalog.ts";
-import type { ConsulCall, Query, RouteParts } from "../calls/route.ts";
+import type { Query, RouteParts } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
 

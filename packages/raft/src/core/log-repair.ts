@@ -1,6 +1,6 @@
 import type { LogPosition, NodeId } from "@dister/types";
 import { type DamagedReply, LOG_START } from "@dister/types/internal";
-import type { CoreState } from "./state.ts";
+import type { CoreState, LogRepair } from "./state.ts";
 
 /*
  * A damaged log has lost acknowledged entries. With the vote of its node, a candidate that lacks a committed entry
@@ -11,25 +11,6 @@ import type { CoreState } from "./state.ts";
 
 /** How many election timeouts a leader waits for new writes to reach a peer's repair point, before it starts a new term. */
 const CATCH_UP_CHECKS = 10;
-
-/** Progress of the repair of a damaged log. */
-export interface LogRepair {
-  /**
-   * The repair point. `index` is the highest index that this node may have acknowledged before the damage, and `term` is the
-   * node's term when the damage was found.
-   */
-  readonly lost: LogPosition;
-  /**
-   * The log index at which this node's damaged log again contained every entry that it may have lost; 0 while entries are still
-   * missing. `completeTerm` is the term of the leader that sent those entries.
-   */
-  completeIndex: number;
-  completeTerm: number;
-  /** The index up to which this node's log is known to match the log of the leader of the term `matchedTerm`. */
-  matched: number;
-  matchedTerm: number;
-  isRequested: boolean;
-}
 
 export function logRepairOf(lost: LogPosition): LogRepair | null {
   if (lost.index === 0) return null;

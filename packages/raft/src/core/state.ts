@@ -1,9 +1,8 @@
-import type { HardState, LogEntry, NodeId, RaftMessage, Rng } from "@dister/types";
+import type { HardState, LogEntry, LogPosition, NodeId, RaftMessage, Rng } from "@dister/types";
 import { type Envelope, invariant, LOG_ID_RANDOM_SIZE } from "@dister/types/internal";
 import { ByteWindow } from "./byte-window.ts";
 import type { ComparisonResult } from "./comparison-result.ts";
 import type { Configurations } from "./configurations.ts";
-import type { LogRepair } from "./log-repair.ts";
 import type { RaftOptions } from "./options.ts";
 import type { Progress } from "./progress.ts";
 import type { RaftLog } from "./raft-log.ts";
@@ -31,6 +30,25 @@ export type ChangeReason =
 interface HeldMessages {
   readonly seq: number;
   readonly envelopes: Envelope[];
+}
+
+/** Progress of the repair of a damaged log. */
+export interface LogRepair {
+  /**
+   * The repair point. `index` is the highest index that this node may have acknowledged before the damage, and `term` is the
+   * node's term when the damage was found.
+   */
+  readonly lost: LogPosition;
+  /**
+   * The log index at which this node's damaged log again contained every entry that it may have lost; 0 while entries are still
+   * missing. `completeTerm` is the term of the leader that sent those entries.
+   */
+  completeIndex: number;
+  completeTerm: number;
+  /** The index up to which this node's log is known to match the log of the leader of the term `matchedTerm`. */
+  matched: number;
+  matchedTerm: number;
+  isRequested: boolean;
 }
 
 /**

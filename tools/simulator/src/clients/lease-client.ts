@@ -64,7 +64,7 @@ export class LeaseClient {
     const { leader, invariants } = this.#cluster;
     while (!this.#isStopped && leader?.isAlive && leader.status.role === "leader") {
       const startedAt = invariants.leases.readClocks();
-      const result = await call({ machine: leader.machine, random: this.#random }, ({ member }) =>
+      const result = await call({ machine: this.#cluster.machineOf(leader), random: this.#random }, ({ member }) =>
         member.leases.renew([id]),
       );
       if (result.outcome === "ok") invariants.leases.renewed(id, ttlMs, startedAt);

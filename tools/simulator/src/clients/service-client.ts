@@ -37,7 +37,8 @@ export class ServiceClient {
 
   async #write(): Promise<void> {
     const { simulation, machines, leader } = this.#cluster;
-    const machine = leader !== undefined && this.#random.chance(0.8) ? leader.machine : this.#random.pick(machines);
+    const isAtLeader = leader !== undefined && this.#random.chance(0.8);
+    const machine = isAtLeader ? this.#cluster.machineOf(leader) : this.#random.pick(machines);
     const command = this.#command(leader?.state.inner.services() ?? []);
     const result = await call({ machine, random: this.#random }, ({ member }) => member.gateway.write(command));
     if (result.outcome === "refused" && result.code !== "unreachable" && !ERRORS[result.code].retryable)

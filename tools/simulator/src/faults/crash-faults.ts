@@ -29,7 +29,7 @@ function crashAtEvent(cluster: Cluster, fault: Fault): void {
   const nth = 1 + Math.floor(derive(fault.variant, 7919) * 3);
   const retainedShare = retainedShareOf(derive(fault.extra, 7919));
   const crash = (process: Process): void => {
-    const { machine } = process;
+    const machine = cluster.machineOf(process);
     machine.restartAtMs = cluster.simulation.nowMs + fault.durationMs;
     cluster.simulation.coverage.reached("crash at a chosen event");
     const isHalted = MULTI_STEP_EVENTS.includes(event) && derive(fault.extra, 31) < 0.6;

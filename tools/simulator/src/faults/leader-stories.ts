@@ -61,7 +61,7 @@ function fallenLeaders(cluster: Cluster, fault: Fault): void {
     else for (const machine of crashed.splice(0)) restart(machine);
   };
   const crash = (process: Process): void => {
-    const { machine } = process;
+    const machine = cluster.machineOf(process);
     machine.restartAtMs = NEVER;
     machine.crash("power", retainedShareOf(random.next()));
     network.heal();
@@ -72,8 +72,8 @@ function fallenLeaders(cluster: Cluster, fault: Fault): void {
   };
   const startPlan = (process: Process, plan: LeaderPlan): void => {
     const others = cluster.machines.filter((machine) => machine !== process.machine && machine.process !== null);
-    isolate(cluster, process.machine, others.slice(0, plan.reachablePeers));
-    cluster.clientPreference = { machine: process.machine, operation: "write" };
+    isolate(cluster, cluster.machineOf(process), others.slice(0, plan.reachablePeers));
+    cluster.clientPreference = { machine: cluster.machineOf(process), operation: "write" };
     if (!plan.isIdle) {
       schedule(cluster, random.between(0, 5), "writes", () =>
         process.run(() => proposeWrites(cluster, process, random)),
@@ -97,7 +97,7 @@ function forgottenLeader(cluster: Cluster, fault: Fault): void {
 
 function runForgottenLeader(cluster: Cluster, leader: Process, random: Random): void {
   const { simulation, network, machines } = cluster;
-  const { machine } = leader;
+  const machine = cluster.machineOf(leader);
   const { electionTimeoutMs } = cluster.settings.raft;
   const isolateLeader = (): void => isolate(cluster, machine, random.chance(0.3) ? [random.pick(machines)] : []);
   // Either delays replies to the leader until there is a new leader, or cuts all its links at once.
@@ -160,18 +160,20 @@ function lostVotes(cluster: Cluster, fault: Fault): void {
   const { simulation, triggers, network } = cluster;
   const random = randomOf(fault);
   const { electionTimeoutMs } = cluster.settings.raft;
-  const leader = cluster.leader?.machine ?? targetOf(cluster, fault);
+  const leader = cluster.leader ? cluster.machineOf(cluster.leader) : targetOf(cluster, fault);
   const isSlow = random.chance(0.5);
   const crash = (process: Process, timeouts: number, retainedShare: number | undefined): void => {
-    process.machine.restartAtMs = simulation.nowMs + electionTimeoutMs * timeouts;
-    process.machine.crash("power", retainedShare);
+    cluster.machineOf(process).restartAtMs = simulation.nowMs + electionTimeoutMs * timeouts;
+    cluster.machineOf(process).crash("power", retainedShare);
   };
   const onNextVote = (remaining: number): void => {
     const downTimeouts = random.between(0, 0.3);
     const retainedShare = random.chance(0.8) ? 0 : undefined;
     triggers.on("grants a vote", {}, (voter) => {
       crash(voter, downTimeouts, retainedShare);
-      schedule(cluster, electionTimeoutMs * downTimeouts, `${voter.name} returns`, () => voter.machine.start());
+      schedule(cluster, electionTimeoutMs * downTimeouts, `${voter.name} returns`, () =>
+        cluster.machineOf(voter).start(),
+      );
       if (remaining > 0) onNextCandidate(remaining - 1);
     });
   };

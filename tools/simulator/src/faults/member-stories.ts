@@ -46,13 +46,13 @@ function runTwoChanges(cluster: Cluster, leader: Process, random: Random): void 
     const voters = edited.members.filter(({ voter }) => voter).map(({ id }) => cluster.machine(id));
     return voters.length > 0 && cluster.hasIntactMajorityWithout([], voters) ? edited : null;
   };
-  const first = leader.machine;
+  const first = cluster.machineOf(leader);
   const others = cluster.voters.filter((machine) => machine !== first);
   if (others.length === 0) return;
   isolate(cluster, first, []);
   changeMembers(cluster, leader, without(random.pick(others), random.chance(0.3)));
   triggers.on("becomes leader", {}, (process) => {
-    const second = process.machine;
+    const second = cluster.machineOf(process);
     if (second === first) return network.heal();
     const rest = cluster.voters.filter((machine) => machine !== first && machine !== second);
     const separated = rest.length === 0 ? undefined : random.pick(rest);
@@ -116,8 +116,8 @@ function leftBehind(cluster: Cluster, fault: Fault): void {
     isolated.restartAtMs = simulation.nowMs;
     if (isDown) isolated.start();
     triggers.on(event, { machine: isolated.id, nth: 1 + random.below(3) }, (process) => {
-      process.machine.restartAtMs = simulation.nowMs + downMs;
-      process.machine.crash(random.chance(0.7) ? "power" : "kill", retainedShare);
+      cluster.machineOf(process).restartAtMs = simulation.nowMs + downMs;
+      cluster.machineOf(process).crash(random.chance(0.7) ? "power" : "kill", retainedShare);
     });
   });
 }
@@ -138,7 +138,7 @@ function runDamagedVoter(cluster: Cluster, leader: Process, random: Random): voi
   const damaged = random.pick((random.chance(0.2) ? cluster.voters : others).filter((machine) => machine !== lagging));
   if (lagging === undefined || damaged === undefined) return;
   isolate(cluster, lagging, []);
-  cluster.clientPreference = { machine: leader.machine, operation: "write" };
+  cluster.clientPreference = { machine: cluster.machineOf(leader), operation: "write" };
   schedule(cluster, random.between(0, 30), "writes", () => leader.run(() => proposeWrites(cluster, leader, random)));
   const bytesFromEnd = random.below(250);
   const downMs = electionTimeoutMs * random.between(0, 0.5);
@@ -152,8 +152,8 @@ function runDamagedVoter(cluster: Cluster, leader: Process, random: Random): voi
     damageTail(damaged, bytesFromEnd);
     schedule(cluster, downMs, `${damaged.name} returns`, () => damaged.start());
     if (damaged !== leader.machine) {
-      leader.machine.restartAtMs = simulation.nowMs + leaderDownMs;
-      leader.machine.crash("kill");
+      cluster.machineOf(leader).restartAtMs = simulation.nowMs + leaderDownMs;
+      cluster.machineOf(leader).crash("kill");
     }
     network.heal();
   });
@@ -171,7 +171,7 @@ function overwrittenDamage(cluster: Cluster, fault: Fault): void {
 function runOverwrittenDamage(cluster: Cluster, leader: Process, random: Random): void {
   const { simulation, network, triggers } = cluster;
   const { electionTimeoutMs } = cluster.settings.raft;
-  const { machine } = leader;
+  const machine = cluster.machineOf(leader);
   isolate(cluster, machine, []);
   for (let remaining = 1 + random.below(4); remaining > 0; remaining--)
     leader.run(() => proposeWrites(cluster, leader, random));
@@ -211,18 +211,19 @@ function runSlowDisks(cluster: Cluster, leader: Process, random: Random): void {
   const slow = others.slice(0, Math.max(1, Math.floor(others.length / 2) - random.below(2)));
   const syncMsMax = electionTimeoutMs * random.between(0.5, 3);
   for (const { disk } of slow) disk.setSpeed({ syncMsMin: syncMsMax / 2, syncMsMax });
-  isolate(cluster, leader.machine, slow);
+  isolate(cluster, cluster.machineOf(leader), slow);
   schedule(cluster, random.between(1, 20), "writes", () => leader.run(() => proposeWrites(cluster, leader, random)));
   const downTimeouts = random.between(0, 1);
   const leaderDownTimeouts = random.between(1, 8);
   schedule(cluster, random.between(21, 60), "leader crashes", () => {
-    leader.machine.restartAtMs = simulation.nowMs + electionTimeoutMs * leaderDownTimeouts;
-    leader.machine.crash("power");
+    cluster.machineOf(leader).restartAtMs = simulation.nowMs + electionTimeoutMs * leaderDownTimeouts;
+    cluster.machineOf(leader).crash("power");
     network.heal();
   });
   for (const { id } of slow) {
     triggers.on("overwrites its log", { machine: id }, () => {
-      triggers.on("applies", { machine: id }, ({ machine }) => {
+      triggers.on("applies", { machine: id }, (process) => {
+        const machine = cluster.machineOf(process);
         machine.restartAtMs = simulation.nowMs + electionTimeoutMs * downTimeouts;
         machine.crash("power", 0);
       });

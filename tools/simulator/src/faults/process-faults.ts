@@ -4,8 +4,9 @@ import type { FaultInjector } from "./fault-injector.ts";
 import type { Fault } from "./plan.ts";
 
 /** Machine that a fault affects: the leader in at least a third of all cases. */
-export function targetOf({ machines, leader }: Cluster, { target }: Fault): Machine {
-  if (target < 1 / 3 && leader !== undefined) return leader.machine;
+export function targetOf(cluster: Cluster, { target }: Fault): Machine {
+  const { machines, leader } = cluster;
+  if (target < 1 / 3 && leader !== undefined) return cluster.machineOf(leader);
   return machines[Math.floor(((target * 7919) % 1) * machines.length)]!;
 }
 

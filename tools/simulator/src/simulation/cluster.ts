@@ -71,6 +71,10 @@ export class Cluster {
     return this.#byId.get(id)!;
   }
 
+  machineOf(process: Process): Machine {
+    return this.machine(process.machine.id);
+  }
+
   /** Processes that have started their Raft node, including paused ones. */
   get running(): Process[] {
     return this.machines.flatMap(({ process }) => (process?.raft ? [process] : []));

@@ -12,11 +12,11 @@ import {
 } from "@dister/types";
 import type { Invariant } from "../invariants/invariant.ts";
 import type { LogSummary } from "./log-model.ts";
-import type { Process } from "./process.ts";
+import type { Process, ProcessListener } from "./process.ts";
 import { Violation } from "./violation.ts";
 
 /** Passes all events to all invariants, and after each event the status of all processes that ran. */
-export class InvariantChecker {
+export class InvariantChecker implements ProcessListener {
   readonly #invariants: readonly Invariant[];
   readonly #active = new Set<Process>();
   readonly #fail: (violation: Violation) => void;

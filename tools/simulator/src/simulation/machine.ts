@@ -21,7 +21,7 @@ import type { InvariantChecker } from "./invariant-checker.ts";
 import type { LogModel } from "./log-model.ts";
 import { MachineClock } from "./machine-clock.ts";
 import type { Network } from "./network.ts";
-import type { Member, MemberParts, Process } from "./process.ts";
+import type { Damage, Host, Member, MemberParts, Process } from "./process.ts";
 import type { Random } from "./random.ts";
 import type { RunSettings } from "./settings.ts";
 import type { Simulation } from "./simulation.ts";
@@ -30,11 +30,8 @@ import { Violation } from "./violation.ts";
 /** Small, so that snapshots have many chunks and can be interrupted between them. */
 const CHUNK_BYTES = 64;
 
-/** Injected damage to the files of a machine. */
-export type Damage = "none" | "log";
-
 /** A machine with its disk, its clocks, and at most one process. */
-export class Machine {
+export class Machine implements Host {
   readonly id: NodeId;
   readonly name: string;
   readonly simulation: Simulation;

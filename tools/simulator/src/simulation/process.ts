@@ -1,11 +1,27 @@
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
 import type { Gateway, LeaseKeeper, MemberAuthorizer } from "@dister/server/internal";
 import type { Store } from "@dister/store";
-import type { Clock, CommandOutcome, LogStore, StampedCommand, Transport } from "@dister/types";
+import type {
+  ChangeEvent,
+  Clock,
+  CommandOutcome,
+  LogEntry,
+  LogId,
+  LogPosition,
+  LogStore,
+  LogWrite,
+  NodeId,
+  StampedCommand,
+  Transport,
+} from "@dister/types";
+import type { MachineDisk } from "./disk.ts";
 import { InstrumentedLog } from "./instrumented-log.ts";
-import { InstrumentedState, type StateListener } from "./instrumented-state.ts";
+import { type DatabaseImage, InstrumentedState, type StateListener } from "./instrumented-state.ts";
 import { LogModel, type LogSummary } from "./log-model.ts";
-import type { Machine } from "./machine.ts";
+import type { MachineClock } from "./machine-clock.ts";
+import type { Network } from "./network.ts";
+import type { RunSettings } from "./settings.ts";
+import type { Simulation } from "./simulation.ts";
 
 /** The parts of the real server that a process runs above Raft. */
 export interface Member {
@@ -20,9 +36,48 @@ export interface MemberParts {
   readonly clock: Clock;
 }
 
+/** Injected damage to the files of a machine. */
+export type Damage = "none" | "log";
+
+/** What a process knows of the machine that it runs on. To crash or start that machine, use `Cluster.machineOf`. */
+export interface Host {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly simulation: Simulation;
+  readonly network: Network;
+  readonly settings: RunSettings;
+  readonly disk: MachineDisk;
+  readonly clock: MachineClock;
+  readonly checker: ProcessListener;
+  readonly starts: number;
+  readonly damage: Damage;
+  readonly durablyApplied: LogPosition;
+  process: Process | null;
+  model: LogModel | null;
+  saveImage(image: DatabaseImage): void;
+  crashDisk(kind: "kill" | "power", retainedShare?: number): void;
+  assertStopReason(error: unknown): void;
+}
+
+/** Receives the events of a process. `Invariant` says when each one occurs. */
+export interface ProcessListener {
+  opened(process: Process, log: LogStore, found: LogSummary): void;
+  started(process: Process): void;
+  stepped(process: Process): void;
+  ended(process: Process): void;
+  appending(process: Process, write: LogWrite): void;
+  resetting(process: Process): void;
+  compacting(process: Process): void;
+  applied(process: Process, entries: readonly LogEntry[], outcomes: readonly (CommandOutcome | undefined)[]): void;
+  changed(process: Process, event: ChangeEvent): void;
+  streamReset(process: Process, logId: LogId): void;
+  chunkReceived(process: Process): void;
+  restored(process: Process, position: LogPosition): void;
+}
+
 /** One process of a node, from its start to its end. */
 export class Process {
-  readonly machine: Machine;
+  readonly machine: Host;
   isAlive = true;
   #deferred: (() => void)[] | null = null;
   readonly #endListeners: (() => void)[] = [];
@@ -32,7 +87,7 @@ export class Process {
   member: Member | null = null;
   model: LogModel | null = null;
 
-  constructor(machine: Machine) {
+  constructor(machine: Host) {
     this.machine = machine;
   }
 

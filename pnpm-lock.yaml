@@ -963,6 +963,9 @@ importers:
 
   tools/e2e:
     devDependencies:
+      '@dister/balance':
+        specifier: workspace:*
+        version: link:../../packages/balance
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -972,6 +975,9 @@ importers:
       '@dister/deploy':
         specifier: workspace:*
         version: link:../../packages/deploy
+      '@dister/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@dister/log':
         specifier: workspace:*
         version: link:../../packages/log
@@ -981,6 +987,9 @@ importers:
       '@dister/raft':
         specifier: workspace:*
         version: link:../../packages/raft
+      '@dister/server':
+        specifier: workspace:*
+        version: link:../../packages/server
       '@dister/store':
         specifier: workspace:*
         version: link:../../packages/store

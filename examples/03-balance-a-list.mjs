@@ -7,10 +7,10 @@ const backends = [
   { name: "c", weight: 9, alive: false },
 ];
 
-const turns = createBalancer({}, { policy: "round-robin" }, backends);
+const turns = createBalancer(backends, { policy: "round-robin" });
 console.log("in turn:", Array.from({ length: 8 }, () => turns.pick().name).join(" "));
 
-const random = createBalancer({}, { policy: "weighted" }, backends);
+const random = createBalancer(backends, { policy: "weighted" });
 const counts = { a: 0, b: 0, c: 0 };
 for (let i = 0; i < 10_000; i++) counts[random.pick().name]++;
 console.log("a about three times as often as b:", counts.a > 2.5 * counts.b && counts.a < 3.5 * counts.b);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { openLog } from "@dister/log";
 
 const directory = mkdtempSync(join(tmpdir(), "dister-example-"));
-const open = () => openLog({ options: { directory } });
+const open = () => openLog({ directory });
 
 let log = await open();
 const payload = new TextEncoder().encode("survives power loss");

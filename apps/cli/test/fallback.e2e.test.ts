@@ -42,7 +42,7 @@ async function workingCluster() {
   const errors: string[] = [];
   const program = (options: ClientOptions = {}) => {
     const onError = ({ message }: Error) => errors.push(message);
-    return connect({ token: server.read("root.token"), onError, ...options }, { env: agent.env });
+    return connect({ token: server.read("root.token"), onError, ...options, platform: { env: agent.env } });
   };
   return { site, server, agent, program, errors };
 }

@@ -7,7 +7,7 @@ import { Capture } from "./capture.ts";
 
 const node = await startTestNode();
 const root = (await node.client.tokens.bootstrap()).secret;
-const connectWith = (token: string): Client => connect({ urls: node.url, token }, { env: {} });
+const connectWith = (token: string): Client => connect({ urls: node.url, token, platform: { env: {} } });
 const admin = connectWith(root);
 afterAll(async () => {
   await admin.close();
@@ -80,7 +80,9 @@ describe("the token that --install stores", () => {
   test("is none in a cluster without tokens", async () => {
     const open = await startTestNode();
     onTestFinished(open.stop);
-    expect(await choose({ connect: (token) => connect({ urls: open.url, token }, { env: {} }) })).toBeUndefined();
+    expect(
+      await choose({ connect: (token) => connect({ urls: open.url, token, platform: { env: {} } }) }),
+    ).toBeUndefined();
     expect(await open.client.tokens.list()).toEqual([]);
   });
 });

@@ -52,17 +52,15 @@ function entries(from: number, to: number, term: number): LogEntry[] {
   });
 }
 
-const store = (name: string) =>
-  openStore({ components: { logger: NO_LOGGER }, options: { path: join(directory, name) } });
+const store = (name: string) => openStore({ path: join(directory, name), logger: NO_LOGGER });
 const log = () =>
   openLog({
-    components: { fileSystem: new NodeFileSystem(() => () => {}), logger: NO_LOGGER },
-    options: {
-      directory,
-      entriesPerFile: 10,
-      preallocateBytes: 8_192,
-      identity: { group: "g", nodeId: "0123456789ABCDEF", clusterId: "" },
-    },
+    directory,
+    entriesPerFile: 10,
+    preallocateBytes: 8_192,
+    identity: { group: "g", nodeId: "0123456789ABCDEF", clusterId: "" },
+    fileSystem: new NodeFileSystem({ lock: () => () => {} }),
+    logger: NO_LOGGER,
   });
 
 it("the blocking calls of a start are seen", async () => {

@@ -19,9 +19,14 @@ function schemaOf<Input, Output>(convert: (input: Input) => Output | Promise<Out
 const TEXT = schemaOf((text: string) => text);
 
 /** A client as that of a new process, with the messages of its errors. */
-function start(options: ClientOptions = {}, components: Parameters<typeof connect>[1] = {}) {
+function start(options: ClientOptions = {}, platform: ClientOptions["platform"] = {}) {
   const errors: string[] = [];
-  const client = connect({ urls: node.url, onError: ({ message }) => errors.push(message), ...options }, components);
+  const client = connect({
+    urls: node.url,
+    onError: ({ message }) => errors.push(message),
+    ...options,
+    platform,
+  });
   onTestFinished(() => client.close());
   return { client, errors };
 }

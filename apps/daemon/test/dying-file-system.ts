@@ -18,7 +18,7 @@ export class DyingFileSystem implements FileSystem {
   readonly unsynced = new Set<string>();
   /** Renamed directories, with their unsynced files. */
   readonly renamed: { from: string; to: string; unsynced: string[] }[] = [];
-  readonly #real = new NodeFileSystem(takeFileLock);
+  readonly #real = new NodeFileSystem({ lock: takeFileLock });
   readonly #diesAt: number;
   readonly #failure: () => Error;
   readonly #staysDead: boolean;

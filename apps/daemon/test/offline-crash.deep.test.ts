@@ -30,7 +30,7 @@ const NODE: InstanceConfig = {
 
 let directory: string;
 let config: Config;
-const disk = new NodeFileSystem(takeFileLock);
+const disk = new NodeFileSystem({ lock: takeFileLock });
 /** Small files make the tests faster. */
 const TUNING = { preallocateBytes: 64 * 1024 };
 const intact = (): OfflineParts => offlineParts(disk, TUNING);
@@ -57,7 +57,7 @@ function dying(at: number, how: "killed" | "full" = "killed"): { parts: OfflineP
 
 /** A backup with one key and one service with a passing instance. */
 async function backup(): Promise<string> {
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
   const entry = (index: number, command: Parameters<typeof encodeCommand>[0]["command"]) => ({
     index,
     term: 3,
@@ -272,8 +272,11 @@ async function survivor(poison = false): Promise<{ id: string; cluster: string; 
   const identity = IdentityFile.read(disk, place().directory);
   const { nodeId, clusterId } = identity;
   const log = await openLog({
-    components: { fileSystem: disk, logger: NO_LOGGER },
-    options: { ...TUNING, directory: join(place().directory, "log"), identity: { group: "g", nodeId, clusterId } },
+    ...TUNING,
+    directory: join(place().directory, "log"),
+    identity: { group: "g", nodeId, clusterId },
+    fileSystem: disk,
+    logger: NO_LOGGER,
   });
   const last = log.lastIndex();
   const others = ["00000000000000B1", "00000000000000B2"].map((id) => ({

@@ -41,14 +41,13 @@ export async function* overwrite(options: OverwriteOptions): AsyncGenerator<Disk
   const { directory, entries, measureEvery } = options;
   const database = join(directory, "state.db");
   const log = await openLog({
-    components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: {
-      directory: join(directory, "log"),
-      identity: { group: "g", nodeId: ID, clusterId: "00000000000000CC" },
-      ...options.log,
-    },
+    directory: join(directory, "log"),
+    identity: { group: "g", nodeId: ID, clusterId: "00000000000000CC" },
+    ...options.log,
+    fileSystem: new NodeFileSystem(),
+    logger: NO_LOGGER,
   });
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: database } });
+  const store = await openStore({ path: database, logger: NO_LOGGER });
   const info: NodeInfo = {
     name: "a",
     group: "g",

@@ -21,9 +21,14 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 /** The client of another process. */
-function application(options: ClientOptions = {}, components: Parameters<typeof connect>[1] = {}) {
+function application(options: ClientOptions = {}, platform: ClientOptions["platform"] = {}) {
   const errors: Error[] = [];
-  const client = connect({ urls: cluster.urls, onError: (error) => errors.push(error), ...options }, components);
+  const client = connect({
+    urls: cluster.urls,
+    onError: (error) => errors.push(error),
+    ...options,
+    platform,
+  });
   onTestFinished(() => client.close());
   return { client, errors };
 }

@@ -167,7 +167,7 @@ test("a subscriber of all keys is no subscriber of a reserved key", async () => 
 });
 
 test("a backup contains the reserved keys", async () => {
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
   onTestFinished(() => store.close());
   await restoreBackup((await admin.snapshot()).chunks, store);
   expect(store.kv(HEAD)?.value).toBe("1");

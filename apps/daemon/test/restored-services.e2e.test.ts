@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const openMemory = () => openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+const openMemory = () => openStore({ path: ":memory:", logger: NO_LOGGER });
 
 function entry(index: number, command: Command): LogEntry {
   const payload = encodeCommand({ requestId: `r${index}`, timeMs: TIME_MS, wallMs: 0, command });
@@ -75,11 +75,8 @@ async function restoredFrom(commands: readonly Command[], withoutPasswords = fal
     passwords,
   } = await restore(offlineParts(disk, TUNING), { from, config, otherGroup: false, withoutPasswords });
   const identity = { group: "g", nodeId, clusterId };
-  const log = await openLog({
-    components: { fileSystem: disk, logger: NO_LOGGER },
-    options: { ...TUNING, directory: join(made, "log"), identity },
-  });
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: join(made, "state.db") } });
+  const log = await openLog({ ...TUNING, directory: join(made, "log"), identity, fileSystem: disk, logger: NO_LOGGER });
+  const store = await openStore({ path: join(made, "state.db"), logger: NO_LOGGER });
   const entries = log.read(store.applied().index + 1, log.lastIndex() + 1, 2 ** 30);
   const outcomes = await store.apply(entries);
   expect(outcomes.filter((outcome) => outcome?.error !== undefined)).toEqual([]);

@@ -32,7 +32,7 @@ export async function securedPair() {
   function callerWith(token: string, transport: Transport = "server"): Caller {
     const at = TRANSPORTS.indexOf(transport);
     const { url } = nodes[at]!;
-    const client = connect({ urls: url, token, onError: () => undefined }, { env: {} });
+    const client = connect({ urls: url, token, onError: () => undefined, platform: { env: {} } });
     clients.push(client);
     return {
       client,

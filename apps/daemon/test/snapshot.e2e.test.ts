@@ -66,17 +66,16 @@ async function start(id: string): Promise<Part> {
     boot: id,
   };
   const options = { host: "127.0.0.1", ports: portsOf(id), group: "g", self: () => info };
-  const peers = await TcpPeers.listen({ components: { clock, rng, logger: NO_LOGGER }, options });
+  const peers = await TcpPeers.listen({ ...options, clock, rng, logger: NO_LOGGER });
   const log = await openLog({
-    components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: {
-      directory: join(directory, id),
-      identity: { group: "g", nodeId: id, clusterId: cluster },
-      entriesPerFile: 50,
-      preallocateBytes: 64 * 1024,
-    },
+    directory: join(directory, id),
+    identity: { group: "g", nodeId: id, clusterId: cluster },
+    entriesPerFile: 50,
+    preallocateBytes: 64 * 1024,
+    fileSystem: new NodeFileSystem(),
+    logger: NO_LOGGER,
   });
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: join(directory, `${id}.db`) } });
+  const store = await openStore({ path: join(directory, `${id}.db`), logger: NO_LOGGER });
   const raft = await RaftNode.start<CommandOutcome>(
     { log, stateMachine: store, transport: peers, clock, rng, logger: NO_LOGGER },
     { id, bootstrapMembership: membership(), compaction: { checkpointEntries: 20, keepEntries: 10 } },

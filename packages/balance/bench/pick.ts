@@ -25,9 +25,8 @@ const keys = Array.from({ length: 1_024 }, (_, nth) => `session-${nth}`);
 const idOf = ({ name }: Instance): string => name;
 
 const warming = createBalancer<Instance>(
-  { rng: systemRng, nowMs: () => performance.now() },
-  { policy: "weighted", idOf, slowStart: { durationMs: 1e12 } },
   candidates.map((candidate) => ({ ...candidate, healthySinceMs: 0 })),
+  { policy: "weighted", idOf, slowStart: { durationMs: 1e12 }, rng: systemRng, nowMs: () => performance.now() },
 );
 
 let sink = 0;
@@ -47,7 +46,7 @@ function loopOver(balancer: Pick<Balancer<Instance>, "pick">): (count: number) =
 const promised = new Map<string, (count: number) => void>([
   ...BALANCE_POLICIES.map((policy): [string, (count: number) => void] => [
     policy,
-    loopOver(createBalancer({ rng: systemRng }, { policy, idOf }, candidates)),
+    loopOver(createBalancer(candidates, { policy, idOf, rng: systemRng })),
   ]),
   ["weighted in slow start", loopOver(warming)],
 ]);

@@ -1,11 +1,11 @@
 import { BALANCE_POLICIES, type BalancePolicy, type Rng } from "@dister/types";
 import {
+  checkArray,
   checkFields,
   checkFunction,
   checkInteger,
   checkMethods,
   checkNumber,
-  checkObject,
   checkOneOf,
 } from "@dister/types/internal/arguments";
 import { type Candidate, type CandidateId, checkTags, idText } from "./candidate.ts";
@@ -17,14 +17,6 @@ import { SmoothRoundRobin } from "./policies/smooth-round-robin.ts";
 import type { Entry, Strategy } from "./policies/strategy.ts";
 import { WeightedDraw } from "./policies/weighted-draw.ts";
 import { checkSlowStart, type SlowStart } from "./slow-start.ts";
-
-/** The random numbers and the clock of a balancer, which a test can replace. Pass `{}` for those of the system. */
-export interface BalancerComponents {
-  /** The policy `weighted` draws one random number per choice. The other policies use none. Default: `Math.random`. */
-  readonly rng?: Pick<Rng, "next"> | undefined;
-  /** The clock of `healthySinceMs`, in milliseconds. Only slow start reads it. Default: `Date.now`. */
-  readonly nowMs?: (() => number) | undefined;
-}
 
 /** How a balancer chooses. The options cannot be changed later; only the candidates can. */
 export interface BalancerOptions<T> {
@@ -47,6 +39,10 @@ export interface BalancerOptions<T> {
    * candidates are preferred in the order of their own list.
    */
   readonly tagOrder?: readonly string[] | undefined;
+  /** The policy `weighted` draws one random number per choice. The other policies use none. Default: `Math.random`. */
+  readonly rng?: Pick<Rng, "next"> | undefined;
+  /** The clock of `healthySinceMs`, in milliseconds. Only slow start reads it. Default: `Date.now`. */
+  readonly nowMs?: (() => number) | undefined;
 }
 
 /**
@@ -91,18 +87,17 @@ export interface Balancer<T extends Candidate> {
  * @example
  * ```js
  * const backends = [{ host: "10.0.0.1", weight: 3 }, { host: "10.0.0.2" }];
- * const balancer = createBalancer({}, { policy: "hash", idOf: ({ host }) => host }, backends);
+ * const balancer = createBalancer(backends, { policy: "hash", idOf: ({ host }) => host });
  * console.log(balancer.pick("user 7").host); // always the same host for this user
  * ```
  */
 export function createBalancer<T extends Candidate>(
-  components: BalancerComponents,
+  candidates: readonly T[],
   options: BalancerOptions<T>,
-  candidates: readonly T[] = [],
 ): Balancer<T> {
-  checkComponents(components);
+  checkArray("candidates", candidates);
   checkOptions(options);
-  const balancer = new ListBalancer(components, options);
+  const balancer = new ListBalancer(options);
   balancer.update(candidates);
   return balancer;
 }
@@ -112,15 +107,15 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
   readonly #pool: CandidatePool<T>;
   readonly #strategy: Strategy<T>;
 
-  constructor(components: BalancerComponents, options: BalancerOptions<T>) {
+  constructor(options: BalancerOptions<T>) {
     const { policy, slowStart, idOf } = options;
     this.policy = policy;
-    this.#strategy = strategyFor(components, options);
+    this.#strategy = strategyFor(options);
     this.#pool = new CandidatePool(
       {
         idOf: idOf ?? ((_candidate, position) => String(position)),
         slowStart,
-        nowMs: components.nowMs ?? Date.now,
+        nowMs: options.nowMs ?? Date.now,
       },
       this.#strategy,
     );
@@ -190,29 +185,23 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
   }
 }
 
-function checkComponents(components: BalancerComponents): void {
-  checkObject("components", components);
-  const { rng, nowMs } = components;
-  if (rng !== undefined) checkMethods("rng", rng, ["next"]);
-  if (nowMs !== undefined) checkFunction("nowMs", nowMs);
-}
-
 function checkOptions<T>(options: BalancerOptions<T>): void {
-  checkFields("options", options, ["policy", "idOf", "slowStart", "bound", "tagOrder"]);
-  const { policy, idOf, slowStart, bound, tagOrder } = options;
+  checkFields("options", options, ["policy", "idOf", "slowStart", "bound", "tagOrder", "rng", "nowMs"]);
+  const { policy, idOf, slowStart, bound, tagOrder, rng, nowMs } = options;
   checkOneOf("policy", policy, BALANCE_POLICIES);
   if (idOf !== undefined) checkFunction("idOf", idOf);
   if (slowStart !== undefined) checkSlowStart(slowStart);
   if (tagOrder !== undefined) checkTags("tagOrder", tagOrder);
+  if (rng !== undefined) checkMethods("rng", rng, ["next"]);
+  if (nowMs !== undefined) checkFunction("nowMs", nowMs);
   if (bound === undefined) return;
   checkFields("bound", bound, ["loadOf", "factor"]);
   checkFunction("bound.loadOf", bound.loadOf);
   if (bound.factor !== undefined) checkNumber("bound.factor", bound.factor, 1, Number.MAX_VALUE);
 }
 
-function strategyFor<T extends Candidate>(components: BalancerComponents, options: BalancerOptions<T>): Strategy<T> {
-  const { rng = { next: Math.random } } = components;
-  const { policy, bound, tagOrder } = options;
+function strategyFor<T extends Candidate>(options: BalancerOptions<T>): Strategy<T> {
+  const { policy, bound, tagOrder, rng = { next: Math.random } } = options;
   const strategies: Record<BalancePolicy, () => Strategy<T>> = {
     weighted: () => new WeightedDraw(rng),
     "round-robin": () => new SmoothRoundRobin(),

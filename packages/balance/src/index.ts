@@ -2,7 +2,6 @@
 export { BALANCE_POLICIES, type BalancePolicy, DisterError, isDisterError } from "@dister/types";
 export {
   type Balancer,
-  type BalancerComponents,
   type BalancerOptions,
   createBalancer,
 } from "./balancer.ts";

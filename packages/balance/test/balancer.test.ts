@@ -77,7 +77,7 @@ describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
 
   test("a random source that always returns 0, or wrongly 1, still leads to a choice", () => {
     for (const value of [0, 1 - 2 ** -53, 1]) {
-      const chooser = createBalancer({ rng: { next: () => value } }, { policy }, servers({ a: 1, b: 2, none: 0 }));
+      const chooser = createBalancer(servers({ a: 1, b: 2, none: 0 }), { policy, rng: { next: () => value } });
       expect(["a", "b"]).toContain(nameOf(chooser.pick("k")));
       expect(new Set(chooser.pickMany(2, "k").map(nameOf))).toEqual(new Set(["a", "b"]));
     }
@@ -313,6 +313,6 @@ describe("slow start", () => {
 
 test("policy weighted divides the range of random numbers exactly by weight, from the lowest to the highest", () => {
   const at = (random: number): string | undefined =>
-    nameOf(createBalancer({ rng: { next: () => random } }, { policy: "weighted" }, servers({ a: 1, b: 3 })).pick());
+    nameOf(createBalancer(servers({ a: 1, b: 3 }), { policy: "weighted", rng: { next: () => random } }).pick());
   expect([0, 0.25 - 2 ** -53, 0.25, 1 - 2 ** -53].map(at)).toEqual(["a", "a", "b", "b"]);
 });

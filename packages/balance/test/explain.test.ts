@@ -4,7 +4,7 @@ import { balancer, nameOf, type Server, servers } from "./scenario.ts";
 
 const summaries = (policy: BalancePolicy, list: readonly Server[], value = 0.5, more: object = {}): string[] => {
   const components = { rng: { next: () => value }, nowMs: () => 500 };
-  const chooser = createBalancer(components, { policy, idOf: ({ name }: Server) => name, ...more }, list);
+  const chooser = createBalancer(list, { policy, idOf: ({ name }: Server) => name, ...more, ...components });
   const { candidates, draws } = chooser.explain(1, "some key");
   return [...candidates.map(({ candidate, summary }) => `${candidate.name} ${summary}`), ...draws];
 };

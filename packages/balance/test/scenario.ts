@@ -23,7 +23,7 @@ export function balancer(
   outside: { readonly seed?: number; readonly nowMs?: () => number } = {},
 ): Balancer<Server> {
   const components = { rng: new SeededRng(outside.seed ?? 2018), nowMs: outside.nowMs };
-  return createBalancer(components, { ...options, idOf: ({ name }) => name }, list);
+  return createBalancer(list, { ...options, idOf: ({ name }) => name, ...components });
 }
 
 export const nameOf = (server: Server | undefined): string | undefined => server?.name;

@@ -29,7 +29,7 @@ const call = (owner: object, name: string, args: readonly unknown[]): unknown =>
 
 /** Right arguments for each exported function. */
 const FUNCTIONS: Record<string, unknown[]> = {
-  createBalancer: [{ rng: { next: () => 0.5 }, nowMs: () => 7 }, optionsOf("weighted"), [server("a"), server(2)]],
+  createBalancer: [[server("a"), server(2)], { ...optionsOf("weighted"), rng: { next: () => 0.5 }, nowMs: () => 7 }],
   rankByKey: ["key", [{ id: "a" }, { id: 2 }], (one: Server | undefined) => one?.id],
 };
 
@@ -46,7 +46,7 @@ const METHODS: Record<string, unknown[]> = {
 
 test("every exported function and every method of a balancer is in the tables of this test", () => {
   expect(publicFunctions(api)).toEqual(Object.keys(FUNCTIONS).sort());
-  const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(createBalancer({}, { policy: "first" })));
+  const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(createBalancer([], { policy: "first" })));
   expect(methods.sort()).toEqual(["constructor", ...Object.keys(METHODS)].sort());
 });
 
@@ -82,7 +82,7 @@ async function step(
 
 test.each(BALANCE_POLICIES)("a balancer with policy %s equals its model after every wrong call", async (policy) => {
   const rng = new SeededRng(59);
-  const balancer = createBalancer<Server>({ rng }, optionsOf(policy));
+  const balancer = createBalancer<Server>([], { ...optionsOf(policy), rng });
   const model = new Map<string, Server>();
   const methods = Object.entries(METHODS).filter(([, right]) => right.length > 0);
   for (const [name, right] of methods) for (const wrong of wrongCalls(right)) await step(balancer, model, name, wrong);
@@ -96,7 +96,7 @@ test("a balancer keeps all its candidates when the random source returns a wrong
   for (const wrong of WRONG_VALUES) {
     const draws = [0.5, wrong];
     const rng = { next: () => (draws.length > 0 ? draws.shift() : 0.5) as number };
-    const balancer = createBalancer({ rng }, { policy: "weighted" }, [{}, {}, {}]);
+    const balancer = createBalancer([{}, {}, {}], { policy: "weighted", rng });
     await worksOrIsRefused(String(wrong), () => expect(balancer.pickMany(3)).toHaveLength(3));
     expect(balancer.pickMany(3)).toHaveLength(3);
   }
@@ -106,9 +106,8 @@ test("numbers as ids spread the keys as their texts do", () => {
   const keys = Array.from({ length: 100 }, (_, at) => `key ${at}`);
   const choices = (ids: (string | number)[]) => {
     const balancer = createBalancer(
-      {},
-      { policy: "hash", idOf: ({ id }) => id },
       ids.map((id) => ({ id })),
+      { policy: "hash", idOf: ({ id }) => id },
     );
     return keys.map((key) => Number(balancer.pick(key)!.id));
   };
@@ -118,13 +117,13 @@ test("numbers as ids spread the keys as their texts do", () => {
 });
 
 test("a candidate without any field is alive and has weight 1", () => {
-  const balancer = createBalancer({}, { policy: "round-robin" }, [{ name: "a" }, { name: "b", weight: 2 }]);
+  const balancer = createBalancer([{ name: "a" }, { name: "b", weight: 2 }], { policy: "round-robin" });
   expect(Array.from({ length: 3 }, () => balancer.pick()!.name).sort()).toEqual(["a", "b", "b"]);
 });
 
 test("slow start uses the wall clock by default", () => {
   const slowStart = { durationMs: 3_600_000 };
   const list = [{ healthySinceMs: Date.now() }, { healthySinceMs: Date.now() - slowStart.durationMs }];
-  const { candidates } = createBalancer({}, { policy: "weighted", slowStart }, list).explain();
+  const { candidates } = createBalancer(list, { policy: "weighted", slowStart }).explain();
   expect(candidates.map(({ effectiveWeight }) => Math.round(effectiveWeight))).toEqual([0, 1]);
 });

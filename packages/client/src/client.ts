@@ -190,7 +190,6 @@ export interface Client extends Namespace, AsyncDisposable {
 /**
  * Creates a client. It connects when it is first used, and keeps the process alive only while a call or a watch is waiting, or
  * while it holds a lease. All calls, watches, and renewals share one WebSocket; only snapshots and large calls use HTTP.
- * @param components - replaces parts of the platform, for tests and simulations.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  * @example
  * ```js
@@ -199,8 +198,8 @@ export interface Client extends Namespace, AsyncDisposable {
  * console.log(await client.kv.get("color"));
  * ```
  */
-export function connect(options: ClientOptions = {}, components: Partial<Platform> = {}): Client {
-  const core = createCore(options, { ...platform, ...components });
+export function connect(options: ClientOptions = {}): Client {
+  const core = createCore(options, platformOf(options));
   const tables = new ServiceTables(core);
   const forApplications: Pick<Client, ApplicationMethod> = {
     register: (name, server, options) => register(core, name, server, options),
@@ -218,7 +217,12 @@ export type ApiClient = Omit<Client, ApplicationMethod>;
 
 /** Like {@link connect}, for a program that only calls the cluster. Its bundle then contains no balancer. */
 export function connectToApi(options: ClientOptions): ApiClient {
-  return apiClient(createCore(options, platform));
+  return apiClient(createCore(options, platformOf(options)));
+}
+
+/** The options are not checked yet, so they may be null. */
+function platformOf(options: ClientOptions | null): Platform {
+  return { ...platform, ...options?.platform };
 }
 
 function apiClient(core: Core): ApiClient {

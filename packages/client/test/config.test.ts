@@ -34,7 +34,7 @@ test.each([
 ])("a start with an initial value does not wait long for a cluster that %s", async (_how, fetch, limitMs) => {
   const clock = new ManualClock();
   const urls = ["a", "b", "c"].map((name) => `http://${name}.invalid`);
-  const client = connect({ urls, token: "", fetch, onError: () => undefined }, { clock });
+  const client = connect({ urls, token: "", fetch, onError: () => undefined, platform: { clock } });
   const startMs = clock.nowMs();
   let config: Config<unknown> | undefined;
   void client.config("limit", ANY, { initial: 1 }).then((opened) => (config = opened));

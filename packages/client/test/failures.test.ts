@@ -90,7 +90,7 @@ describe("retries", () => {
       return { cancel: () => {} };
     };
     const components = { clock: { nowMs: () => nowMs, wallMs: () => nowMs, setTimer }, rng: { next: () => 0 } };
-    expect((await errorOf(connect({ transport: "http", urls: node.url }, components).kv.get("a"))).code).toBe(
+    expect((await errorOf(connect({ transport: "http", urls: node.url, platform: components }).kv.get("a"))).code).toBe(
       "DISTER_ERR_BUSY",
     );
     expect(delaysMs).toEqual([10_000, 25]);
@@ -134,7 +134,12 @@ describe("effects", () => {
   test("a call that is not repeated after a timeout has the whole time limit", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
-    const client = connect({ transport: "http", urls: [node.url, await deadUrl()], timeoutMs: 4_000 }, { clock });
+    const client = connect({
+      transport: "http",
+      urls: [node.url, await deadUrl()],
+      timeoutMs: 4_000,
+      platform: { clock },
+    });
     const adding = errorOf(client.nodes.add("h:1"));
     await node.got(1);
     clock.advance(4_000);
@@ -204,7 +209,7 @@ describe("fail-over", () => {
     const silent = await fakeNode("never");
     const node = await fakeNode({ data: "v" });
     const clock = new ManualClock();
-    const client = connect({ transport: "http", urls: [silent.url, node.url], timeoutMs: 4_000 }, { clock });
+    const client = connect({ transport: "http", urls: [silent.url, node.url], timeoutMs: 4_000, platform: { clock } });
     const asking = client.kv.get("a");
     await silent.got(1);
     clock.advance(1_999);
@@ -247,7 +252,9 @@ describe("time limits", () => {
   test("a call without a reply ends at its time limit", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
-    const asking = errorOf(connect({ transport: "http", urls: node.url, timeoutMs: 700 }, { clock }).kv.get("a"));
+    const asking = errorOf(
+      connect({ transport: "http", urls: node.url, timeoutMs: 700, platform: { clock } }).kv.get("a"),
+    );
     await node.got(1);
     clock.advance(700);
     const error = await asking;
@@ -264,7 +271,7 @@ describe("time limits", () => {
   ] as const)("after a node has said why it fails, a %s that runs out of time ends with %s", async (method, code) => {
     const node = await fakeNode({ code: "DISTER_ERR_NO_SERVER" }, "never");
     const clock = new ManualClock();
-    const { kv } = connect({ transport: "http", urls: node.url }, { clock });
+    const { kv } = connect({ transport: "http", urls: node.url, platform: { clock } });
     const asking = errorOf(kv[method]("a"));
     await until(() => {
       if (node.requests.length === 1) clock.advance(5);
@@ -285,7 +292,7 @@ describe("time limits", () => {
           },
         }),
       );
-    const client = connect({ fetch: half }, { clock });
+    const client = connect({ fetch: half, platform: { clock } });
     const asking = errorOf(client.kv.get("a", { timeoutMs: 50 }));
     clock.advance(50);
     expect((await asking).code).toBe("DISTER_ERR_TIMEOUT");
@@ -330,7 +337,9 @@ describe("C2: the outcome of a failed write", () => {
   test("C2: a node without a reply leaves the outcome unknown", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
-    const writing = errorOf(connect({ transport: "http", urls: node.url, timeoutMs: 500 }, { clock }).kv.set("a", "1"));
+    const writing = errorOf(
+      connect({ transport: "http", urls: node.url, timeoutMs: 500, platform: { clock } }).kv.set("a", "1"),
+    );
     await node.got(1);
     clock.advance(500);
     expect((await writing).code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
@@ -378,7 +387,7 @@ describe("abort", () => {
     const controller = new AbortController();
     const reason = new Error("canceled");
     const clock = new ManualClock();
-    const client = connect({ transport: "http", urls: [node.url, await deadUrl()] }, { clock });
+    const client = connect({ transport: "http", urls: [node.url, await deadUrl()], platform: { clock } });
     const asking = client.kv.set("a", "1", { signal: controller.signal });
     await node.got(1);
     controller.abort(reason);
@@ -397,7 +406,9 @@ describe("abort", () => {
       if (delayMs <= 50) pausing.resolve();
       return timer(delayMs, fire);
     };
-    const asking = connect({ transport: "http", urls: node.url }, { clock }).kv.get("a", { signal: controller.signal });
+    const asking = connect({ transport: "http", urls: node.url, platform: { clock } }).kv.get("a", {
+      signal: controller.signal,
+    });
     const rejected = expect(asking).rejects.toBe("later");
     await pausing.promise;
     controller.abort("later");

@@ -115,6 +115,12 @@ export function fastClient(urls: string | readonly string[], options: ClientOpti
       return { cancel: () => clearImmediate(immediate) };
     },
   };
-  const client = connect({ transport: "http", urls, timeoutMs: 60_000, ...options }, { clock, rng: { next: () => 0 } });
+  const client = connect({
+    transport: "http",
+    urls,
+    timeoutMs: 60_000,
+    ...options,
+    platform: { clock, rng: { next: () => 0 } },
+  });
   return { client, pausesMs };
 }

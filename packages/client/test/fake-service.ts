@@ -30,10 +30,13 @@ export class FakeService {
   #changed = Promise.withResolvers<void>();
 
   connect(options: ClientOptions = {}, components: Partial<Platform> = {}) {
-    const client = connect(
-      { token: "secret", onError: (error) => void this.errors.push(error), fetch: this.#fetch, ...options },
-      { clock: this.clock, rng: new SeededRng(1), ...components },
-    );
+    const client = connect({
+      token: "secret",
+      onError: (error) => void this.errors.push(error),
+      fetch: this.#fetch,
+      ...options,
+      platform: { clock: this.clock, rng: new SeededRng(1), ...components },
+    });
     onTestFinished(() => client.close());
     return client;
   }

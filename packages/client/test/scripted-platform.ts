@@ -75,10 +75,11 @@ export function scriptedClient(
     return () => void keepAliveCount--;
   };
   const platform = { clock, openSocket, keepAlive, afterTurn: queueMicrotask, env: {}, rng: { next: () => 0.5 } };
-  const client = connect(
-    { urls: URLS, ...options },
-    { ...platform, warn: (text) => void warnings.push(text), ...components },
-  );
+  const client = connect({
+    urls: URLS,
+    ...options,
+    platform: { ...platform, warn: (text) => void warnings.push(text), ...components },
+  });
   return {
     client,
     clock,

@@ -18,7 +18,11 @@ describe.each([
     onTestFinished(() => server.close().closeAllConnections());
     await once(server, "listening");
     const clock = new ManualClock();
-    const client = connect({ urls: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, fetch }, { clock });
+    const client = connect({
+      urls: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      fetch,
+      platform: { clock },
+    });
     onTestFinished(() => client.close());
     const starting = client.snapshot({ timeoutMs: 1_000, signal });
     const response: ServerResponse = (await once(server, "request"))[1];

@@ -108,7 +108,7 @@ describe("cancellation", () => {
   test("a write that times out is canceled at the node, and its outcome is unknown", async () => {
     const node = await fakeSocketNode(() => undefined);
     const clock = new ManualClock();
-    await using client = connect({ urls: node.url, timeoutMs: 500 }, { clock });
+    await using client = connect({ urls: node.url, timeoutMs: 500, platform: { clock } });
     const call = client.kv.set("a", "1");
     await node.received(1);
     clock.advance(500);

@@ -35,7 +35,7 @@ export class Agent {
   beforeWrite: (() => Promise<unknown>) | undefined;
 
   static async open(options?: ConsulOptions): Promise<Agent> {
-    const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+    const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
     onTestFinished(() => store.close());
     const agent = new Agent(store, 0, options);
     await agent.write({ type: "kvDelete", keys: [] });

@@ -9,15 +9,15 @@ export { type GrpcProbeOptions, grpcProbe } from "./probes/grpc-probe.ts";
 export { type HttpProbeOptions, httpProbe } from "./probes/http-probe.ts";
 export { mysqlProbe } from "./probes/mysql-probe.ts";
 export { pgsqlProbe } from "./probes/pgsql-probe.ts";
-export type { ProbeComponents, ProbeFailure, ProbeOptions, ProbeResult } from "./probes/probe.ts";
+export type { ProbeFailure, ProbeOptions, ProbeResult } from "./probes/probe.ts";
 export { type RedisProbeOptions, redisProbe } from "./probes/redis-probe.ts";
-export { sharedLookup } from "./probes/shared-lookup.ts";
+export { type SharedLookupOptions, sharedLookup } from "./probes/shared-lookup.ts";
 export { type TcpProbeOptions, tcpProbe } from "./probes/tcp-probe.ts";
 export {
   CheckScheduler,
-  type CheckSchedulerComponents,
+  type CheckSchedulerOptions,
   type Prober,
 } from "./scheduler/check-scheduler.ts";
 export type { CheckReport, CheckTarget, LateCheck, StatusDecision } from "./scheduler/check-target.ts";
 export { RiseFall, type RiseFallOptions } from "./scheduler/rise-fall.ts";
-export type { CheckSchedulerOptions } from "./scheduler/scheduler-options.ts";
+export type { CheckSchedule } from "./scheduler/scheduler-options.ts";

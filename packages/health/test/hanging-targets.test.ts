@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { CheckSchedulerOptions } from "../src/scheduler/scheduler-options.ts";
+import type { CheckSchedule } from "../src/scheduler/scheduler-options.ts";
 import { down, scenario, targetOf, up } from "./scheduler-scenario.ts";
 
 /** Targets whose key starts with `hang-` never respond; the others do. */
-function hanging(count: number, options: CheckSchedulerOptions) {
+function hanging(count: number, options: CheckSchedule) {
   const scheduled = scenario(options);
   const targets = Array.from({ length: count }, (_, n) => targetOf(`hang-${n}`, { timeoutMs: 10_000 }));
   const pending: typeof scheduled.started = [];

@@ -142,7 +142,7 @@ describe("slow web targets", () => {
   ])("an http check times out if the target %s", async (_what, serve) => {
     const server = await listen(serve);
     const clock = new ManualClock();
-    const probing = httpProbe({ url: server.url, timeoutMs: 200 }, { clock });
+    const probing = httpProbe({ url: server.url, timeoutMs: 200, clock });
     await until(() => server.received().endsWith("\r\n\r\n"));
     // A few more turns, so that the target can send some data.
     for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve));
@@ -291,7 +291,7 @@ test("X9 an http check filters the address of the actual connection, every time"
   const server = await answering(answer("200 OK"));
   const answers = ["127.0.0.1", "169.254.169.254"];
   const lookup = async () => [{ address: answers.shift()!, family: 4 }];
-  const probe = () => httpProbe({ url: `http://rebinding.example:${server.port}/`, timeoutMs }, { lookup });
+  const probe = () => httpProbe({ url: `http://rebinding.example:${server.port}/`, timeoutMs, lookup });
   expect(await probe()).toMatchObject({ ok: true });
   expect(await probe()).toMatchObject({ ok: false, output: "address refused" });
   expect(server.sockets).toHaveLength(1);
@@ -336,7 +336,10 @@ describe("https", () => {
     expect(await httpProbe(named)).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
     const elsewhere = { url: url.replace("127.0.0.1", "other.example"), timeoutMs, secureContext };
     const lookup = async () => [{ address: "127.0.0.1", family: 4 }];
-    expect(await httpProbe(elsewhere, { lookup })).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
+    expect(await httpProbe({ ...elsewhere, lookup })).toMatchObject({
+      ok: false,
+      output: "ERR_TLS_CERT_ALTNAME_INVALID",
+    });
   });
 });
 

@@ -1,8 +1,8 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Logger, NO_LOGGER, STATUS } from "@dister/types";
 import {
+  type CheckSchedule,
   CheckScheduler,
-  type CheckSchedulerOptions,
   type CheckTarget,
   type LateCheck,
   type ProbeResult,
@@ -40,7 +40,7 @@ export interface Started {
  * A scheduler with a manual clock. Its checks end when the test ends them, or immediately with the result of `answer`.
  */
 export function scenario(
-  options: CheckSchedulerOptions & {
+  options: CheckSchedule & {
     answer?: (target: CheckTarget) => ProbeResult;
     onState?: (key: string) => void;
   } = {},
@@ -75,7 +75,7 @@ export function scenario(
     onState,
     onLate: (one: LateCheck) => late.push(one),
   };
-  const scheduler = new CheckScheduler(components, { startSpreadMs: 0, ...tuning });
+  const scheduler = new CheckScheduler({ ...components, startSpreadMs: 0, ...tuning });
   /** Advances the clock in steps shorter than any interval or timeout, so that probes end between their timers. */
   const advance = async (byMs: number): Promise<void> => {
     for (let leftMs = byMs; leftMs >= 0; leftMs -= 50) {

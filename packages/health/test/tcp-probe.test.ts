@@ -39,13 +39,13 @@ test("a tcp check of a killed target fails, and succeeds after a restart", async
 test("a name that cannot be resolved is a failure with that reason", async () => {
   const lookup: NameLookup = () =>
     Promise.reject(Object.assign(new Error("secret.example"), { code: "ENOTFOUND", syscall: "getaddrinfo" }));
-  const result = await tcpProbe({ host: "secret.example", port: 1, timeoutMs }, { lookup });
+  const result = await tcpProbe({ host: "secret.example", port: 1, timeoutMs, lookup });
   expect(result).toMatchObject({ ok: false, output: "getaddrinfo ENOTFOUND" });
 });
 
 test("the timeout of a probe includes the lookup of the name", async () => {
   const clock = new ManualClock();
-  const probing = tcpProbe({ host: "a.example", port: 1, timeoutMs: 200 }, { clock, lookup: neverResolves });
+  const probing = tcpProbe({ host: "a.example", port: 1, timeoutMs: 200, clock, lookup: neverResolves });
   clock.advance(200);
   expect(await probing).toEqual({
     ok: false,
@@ -61,11 +61,11 @@ test("an abort ends a probe immediately", async () => {
   const controller = new AbortController();
   const options = { host: "a.example", port: 1, timeoutMs, signal: controller.signal };
   const clock = new ManualClock();
-  const probing = tcpProbe(options, { clock, lookup: neverResolves });
+  const probing = tcpProbe({ ...options, clock, lookup: neverResolves });
   controller.abort();
   expect(await probing).toMatchObject({ ok: false, output: "aborted" });
   expect(clock.pending).toBe(0);
-  expect(await tcpProbe(options, { lookup: neverResolves })).toMatchObject({ ok: false, output: "aborted" });
+  expect(await tcpProbe({ ...options, lookup: neverResolves })).toMatchObject({ ok: false, output: "aborted" });
 });
 
 test("a probe removes its listener from a shared signal", async () => {
@@ -83,7 +83,7 @@ test("X9 a tcp check does not connect to a link-local address, neither directly 
   ];
   expect(await tcpProbe({ host: "169.254.169.254", port: 80, timeoutMs })).toMatchObject(refused);
   expect(await tcpProbe({ host: "::ffff:169.254.169.254", port: 80, timeoutMs })).toMatchObject(refused);
-  expect(await tcpProbe({ host: "metadata.example", port: 80, timeoutMs }, { lookup })).toMatchObject(refused);
+  expect(await tcpProbe({ host: "metadata.example", port: 80, timeoutMs, lookup })).toMatchObject(refused);
 });
 
 test("X9 a tcp check uses only the allowed addresses of a name", async () => {
@@ -92,7 +92,7 @@ test("X9 a tcp check uses only the allowed addresses of a name", async () => {
     { address: "169.254.169.254", family: 4 },
     { address: host, family: 4 },
   ];
-  const result = await tcpProbe({ host: "mixed.example", port: server.port, timeoutMs }, { lookup });
+  const result = await tcpProbe({ host: "mixed.example", port: server.port, timeoutMs, lookup });
   expect(result).toMatchObject({ ok: true });
 });
 
@@ -104,7 +104,7 @@ test("allow replaces the default filter and gets addresses, not names", async ()
     return false;
   };
   const lookup: NameLookup = async () => [{ address: host, family: 4 }];
-  const result = await tcpProbe({ host: "a.example", port: server.port, timeoutMs, allow }, { lookup });
+  const result = await tcpProbe({ host: "a.example", port: server.port, timeoutMs, allow, lookup });
   expect(result).toMatchObject({ ok: false, output: "address refused" });
   expect(addresses).toEqual([host]);
   expect(server.sockets).toHaveLength(0);

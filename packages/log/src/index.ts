@@ -5,4 +5,4 @@ export type { LogIdentity } from "./format/file-header.ts";
 export type { DiskLog, StoredEntry } from "./store/disk-log.ts";
 export { diskStorage } from "./store/disk-storage.ts";
 export type { GivenWrite } from "./store/given-write.ts";
-export { type LogComponents, type LogOptions, openLog } from "./store/open-log.ts";
+export { type LogOptions, openLog } from "./store/open-log.ts";

@@ -21,8 +21,11 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 function openOnDisk(options: Partial<LogOptions> = {}): Promise<DiskLog> {
   return openLog({
-    components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: { directory: join(directory, "log"), identity: IDENTITY, ...options },
+    directory: join(directory, "log"),
+    identity: IDENTITY,
+    ...options,
+    fileSystem: new NodeFileSystem(),
+    logger: NO_LOGGER,
   });
 }
 
@@ -113,8 +116,13 @@ class FewDescriptors extends MemoryFileSystem {
 describe("without free file descriptors (EMFILE)", () => {
   const openIn = (fileSystem: MemoryFileSystem): Promise<DiskLog> =>
     openLog({
-      components: { fileSystem, logger: NO_LOGGER },
-      options: { directory: "/log", identity: IDENTITY, entriesPerFile: 10, cacheBytes: 0, preallocateBytes: 4096 },
+      directory: "/log",
+      identity: IDENTITY,
+      entriesPerFile: 10,
+      cacheBytes: 0,
+      preallocateBytes: 4096,
+      fileSystem,
+      logger: NO_LOGGER,
     });
 
   async function twoFiles(): Promise<FewDescriptors> {
@@ -178,7 +186,7 @@ describe("two processes", () => {
     const logger = { debug() {}, info() {}, warn() {}, error() {} };
     const [directory, identity] = process.argv.slice(1);
     const options = { directory, identity: JSON.parse(identity), entriesPerFile: 10, preallocateBytes: 0 };
-    openLog({ components: { fileSystem: new NodeFileSystem(), logger }, options }).then(
+    openLog({ ...options, fileSystem: new NodeFileSystem(), logger }).then(
       (log) => { console.log("open " + log.lastIndex()); process.stdin.on("end", () => log.close()).resume(); },
       (error) => { console.log(error.code + " " + error.details?.pid); process.stdin.destroy(); },
     );`;

@@ -11,8 +11,13 @@ const IDENTITY = { group: "test", nodeId: "00000000000000AB", clusterId: "" };
 
 function openIn(fileSystem: FileSystem, directory: string): Promise<DiskLog> {
   return openLog({
-    components: { fileSystem, logger: NO_LOGGER },
-    options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096, cacheBytes: 0 },
+    directory,
+    identity: IDENTITY,
+    entriesPerFile: 10,
+    preallocateBytes: 4096,
+    cacheBytes: 0,
+    fileSystem,
+    logger: NO_LOGGER,
   });
 }
 

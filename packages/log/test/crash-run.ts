@@ -29,10 +29,7 @@ export interface Moment {
 }
 
 export function openOn(fileSystem: CrashDisk, tuning: Partial<LogTuning>): Promise<DiskLog> {
-  return openLog({
-    components: { fileSystem, logger: NO_LOGGER },
-    options: { directory: "/log", identity: IDENTITY, cacheBytes: 0, ...tuning },
-  });
+  return openLog({ directory: "/log", identity: IDENTITY, cacheBytes: 0, ...tuning, fileSystem, logger: NO_LOGGER });
 }
 
 /** One run of a log on an image, with every moment at which a crash may occur. */

@@ -29,10 +29,7 @@ export function diskOf(image: Image): MemoryFileSystem {
 }
 
 export function openOn(fileSystem: MemoryFileSystem, tuning: Partial<LogTuning>): Promise<DiskLog> {
-  return openLog({
-    components: { fileSystem, logger: NO_LOGGER },
-    options: { directory: DIRECTORY, identity: IDENTITY, cacheBytes: 0, ...tuning },
-  });
+  return openLog({ directory: DIRECTORY, identity: IDENTITY, cacheBytes: 0, ...tuning, fileSystem, logger: NO_LOGGER });
 }
 
 /** Draws from a seeded sequence. */

@@ -16,15 +16,14 @@ export class LogLab {
 
   open(options: Partial<LogOptions> = {}): Promise<DiskLog> {
     return openLog({
-      components: { fileSystem: this.fileSystem, logger: NO_LOGGER },
-      options: {
-        directory: "/log",
-        identity: IDENTITY,
-        entriesPerFile: 10,
-        preallocateBytes: 8192,
-        cacheBytes: 0,
-        ...options,
-      },
+      directory: "/log",
+      identity: IDENTITY,
+      entriesPerFile: 10,
+      preallocateBytes: 8192,
+      cacheBytes: 0,
+      ...options,
+      fileSystem: this.fileSystem,
+      logger: NO_LOGGER,
     });
   }
 

@@ -13,8 +13,12 @@ let directory = "";
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "dister-dump-"));
   const log = await openLog({
-    components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+    directory,
+    identity: IDENTITY,
+    entriesPerFile: 10,
+    preallocateBytes: 4096,
+    fileSystem: new NodeFileSystem(),
+    logger: NO_LOGGER,
   });
   await log.append({ entries: entriesOf(1, 12, 1), hardState: { term: 1, vote: "00000000000000AB", commit: 3 } });
   await log.append({ entries: [entryOf(12, 2)] });
@@ -94,16 +98,24 @@ describe("dister-logdump", () => {
   test("the damage mark of a log is printed, a backup only if the path names it", async () => {
     damage("0000000000000001.dlog", 4244 + 96 + 104 + 70);
     const log = await openLog({
-      components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-      options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+      directory,
+      identity: IDENTITY,
+      entriesPerFile: 10,
+      preallocateBytes: 4096,
+      fileSystem: new NodeFileSystem(),
+      logger: NO_LOGGER,
     });
     expect([log.recovery.damage, log.lastIndex()]).toEqual([undefined, 12]);
     expect(() => log.read(2, 2, 0)).toThrow("damaged");
     await log.close();
     expect(dump(join(directory, "state")).stdout).toContain("damage detected in the file with base index 1");
     const again = await openLog({
-      components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-      options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+      directory,
+      identity: IDENTITY,
+      entriesPerFile: 10,
+      preallocateBytes: 4096,
+      fileSystem: new NodeFileSystem(),
+      logger: NO_LOGGER,
     });
     expect([again.recovery.damage === undefined, again.lastIndex()]).toEqual([false, 1]);
     await again.close();
@@ -117,8 +129,12 @@ describe("dister-logdump", () => {
 
   test("a log that was truncated into an older file has no problems", async () => {
     const log = await openLog({
-      components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-      options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+      directory,
+      identity: IDENTITY,
+      entriesPerFile: 10,
+      preallocateBytes: 4096,
+      fileSystem: new NodeFileSystem(),
+      logger: NO_LOGGER,
     });
     await log.append({ entries: [entryOf(5, 3)] });
     await log.close();

@@ -12,9 +12,11 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 function openOnDisk(): Promise<DiskLog> {
   return openLog({
-    components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    // With the default size, a file is full before it has used all its index items.
-    options: { directory: join(directory, "log"), identity: IDENTITY, fileBytesMax: 256 * 1024 * 1024 },
+    directory: join(directory, "log"),
+    identity: IDENTITY,
+    fileBytesMax: 256 * 1024 * 1024,
+    fileSystem: new NodeFileSystem(),
+    logger: NO_LOGGER,
   });
 }
 

@@ -82,10 +82,7 @@ async function openWatched(
   const watched = new WatchedFileSystem(lab.fileSystem);
   const options = { directory: "/log", identity: IDENTITY, entriesPerFile: 10, cacheBytes: 0, preallocateBytes: 8192 };
   const { logger = NO_LOGGER, openFilesMax = 16 } = more;
-  const log = await openLog({
-    components: { fileSystem: watched, logger },
-    options: { ...options, openFilesMax },
-  });
+  const log = await openLog({ ...options, openFilesMax, fileSystem: watched, logger });
   return { log, watched };
 }
 

@@ -154,15 +154,12 @@ test.each(sampleOf([1, 2, 3, 4, 5]))(
 
 test("openLog refuses wrong values before it changes the disk, or returns a log that can be reopened", async () => {
   const options = { directory: "/log", identity: IDENTITY, ...LOG_DEFAULTS, entriesPerFile: 10, preallocateBytes: 0 };
-  const changes = [...wrongCalls([{ components: { logger: NO_LOGGER }, options }])];
+  const changes = [...wrongCalls([{ ...options, logger: NO_LOGGER }])];
   for (const { args, change } of changes) {
     // Keep the file system in memory, so that no wrong path reaches the real disk. The default index area would fill 10 MB.
     const fileSystem = new MemoryFileSystem();
     const given = args[0] as Parameters<typeof openLog>[0];
-    const hasComponents = /^\[0\]\.(options|components\.)/.test(change);
-    if (change.startsWith("[0].components =") && (given.components === undefined || change.includes("[object Object]")))
-      continue;
-    const open = () => openLog(hasComponents ? { ...given, components: { ...given.components, fileSystem } } : given);
+    const open = () => openLog(change.startsWith("[0].") ? { ...given, fileSystem } : given);
     if ((await worksOrIsRefused(change, async () => (await open()).close())) === "worked") await (await open()).close();
     else expect(fileSystem.exists("/log"), change).toBe(false);
   }
@@ -205,7 +202,7 @@ test("the methods of NodeFileSystem and of its files refuse wrong values, and le
   await writer.close();
   file.close();
   expect(readFileSync(path, "utf8")).toBe("content");
-  expect(() => new NodeFileSystem(3 as never)).toThrow("invalid lock");
+  expect(() => new NodeFileSystem({ lock: 3 as never })).toThrow("invalid options.lock");
 });
 
 test.each([{ payload: "hello" }, { kind: 3 }, { r: 1.5 }, { term: "1" }])(
@@ -234,7 +231,7 @@ test("a committed entry cannot be replaced, even after a hard state with a lower
 
 test("a log needs only a directory, and the caller may reuse its array and its entry before an append resolves", async () => {
   const options = { directory: temporaryDirectory(), entriesPerFile: 10, preallocateBytes: 0 };
-  const log = await openLog({ options });
+  const log = await openLog(options);
   const entry = { index: 1, payload: Buffer.from("first") };
   const entries = [entry];
   const appended = log.append({ entries });
@@ -242,7 +239,7 @@ test("a log needs only a directory, and the caller may reuse its array and its e
   entries.pop();
   await appended;
   await log.close();
-  const again = await openLog({ options });
+  const again = await openLog(options);
   expect(again.read(1).map(({ payload, ...rest }) => [rest, Buffer.from(payload).toString()])).toEqual([
     [{ index: 1, term: 1, r: 0, kind: 0 }, "first"],
   ]);

@@ -114,7 +114,7 @@ export class Lab {
 
   constructor(seed = 1) {
     this.rng = new SeededRng(seed);
-    this.network = new MemoryNetwork(this, { delayMsMax: 8 });
+    this.network = new MemoryNetwork({ clock: this.clock, rng: this.rng, delayMsMax: 8 });
   }
 
   host(): Host {

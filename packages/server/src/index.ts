@@ -14,7 +14,5 @@ export type { GroupSecrets } from "./features/tokens/node-handlers.ts";
 export type { GatewayOptions } from "./gateway/gateway.ts";
 export { ClientNode } from "./node/client-node.ts";
 export { MemberNode } from "./node/member-node.ts";
-export type { GivenComponents, GivenOptions } from "./node/node-arguments.ts";
-export type { ClientComponents, NodeComponents } from "./node/node-components.ts";
-export type { ClientNodeOptions, NodeOptions } from "./node/node-options.ts";
+export type { ClientNodeOptions, MemberNodeOptions, NodeOptions } from "./node/node-options.ts";
 export type { ApiOptions } from "./transport/http-api.ts";

@@ -22,6 +22,7 @@ export { type Answer, Reads } from "./gateway/reads.ts";
 export type { DiskUsage, HostStats } from "./metrics/host-stats.ts";
 export type { ServiceMetric } from "./metrics/service-gauges.ts";
 export { machineNetwork } from "./node/machine-network.ts";
+export type { ClientComponents, ClientSettings, MemberSettings, NodeComponents } from "./node/node-components.ts";
 export { NODE_JSON } from "./peers/node-json.ts";
 export { PEER_CALLS } from "./peers/peer-calls.ts";
 export { Peers } from "./peers/peers.ts";

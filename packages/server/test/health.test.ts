@@ -9,7 +9,7 @@ import type {
   ServiceView,
 } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { NodeOptions } from "../src/index.ts";
+import type { MemberNodeOptions } from "../src/index.ts";
 import { Backend } from "./backend.ts";
 import { LogLines } from "./log-lines.ts";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
@@ -80,7 +80,7 @@ describe("three observers", () => {
   /** Two of three nodes run the script. On the third every check fails, as in a network partition. */
   const checksOf =
     (broken: number) =>
-    (number: number): NodeOptions["checks"] => ({
+    (number: number): MemberNodeOptions["checks"] => ({
       observers: 3,
       dampingMs: 0,
       custom: ["/usr/bin/printf"],

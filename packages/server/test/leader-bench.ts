@@ -36,9 +36,7 @@ export class LeaderBench {
   #lastIndex = 0;
 
   static async open(): Promise<LeaderBench> {
-    const bench = new LeaderBench(
-      await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } }),
-    );
+    const bench = new LeaderBench(await openStore({ path: ":memory:", logger: NO_LOGGER }));
     onTestFinished(() => {
       bench.#stop();
       return bench.state.close();

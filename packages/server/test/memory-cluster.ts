@@ -23,7 +23,7 @@ import {
   type HostNetwork,
   IdentityFile,
   MemberNode,
-  type NodeOptions,
+  type MemberNodeOptions,
   Self,
 } from "../src/index.ts";
 import { drawSuccessorId, type HostStats } from "../src/internal.ts";
@@ -89,7 +89,7 @@ export interface MemoryClusterParts {
   readonly stateVersion: number;
   /** What the accounts of each node follow; default: the heap of the process. */
   readonly heapBytes: number;
-  readonly secrets: NodeOptions["secrets"];
+  readonly secrets: MemberNodeOptions["secrets"];
 }
 
 const usualLogger = (name: string): Logger => (process.env["SHOW_LOG"] ? showLog(name) : NO_LOGGER);
@@ -102,7 +102,7 @@ export class MemoryCluster {
   readonly #ipOf: (number: number) => string;
   readonly #stateVersion: number;
   readonly #heapBytes: number | undefined;
-  readonly #secrets: NodeOptions["secrets"];
+  readonly #secrets: MemberNodeOptions["secrets"];
   readonly #disks = new Map<number, Disk>();
   readonly #stores: Store[] = [];
   #wiped = 0;
@@ -124,13 +124,13 @@ export class MemoryCluster {
     this.#loggerOf = loggerOf;
     this.#ipOf = ipOf;
     this.#stateVersion = stateVersion;
-    this.network = new MemoryNetwork({ clock, rng: new SeededRng(7) }, { reconnectMs: 10 });
+    this.network = new MemoryNetwork({ clock, rng: new SeededRng(7), reconnectMs: 10 });
   }
 
   async #disk(number: number): Promise<Disk> {
     const known = this.#disks.get(number);
     if (known !== undefined) return known;
-    const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+    const state = await openStore({ path: ":memory:", logger: NO_LOGGER });
     const disk = { fileSystem: new MemoryFileSystem(), log: new MemoryLogStore(), state };
     this.#stores.push(state);
     this.#disks.set(number, disk);
@@ -178,7 +178,7 @@ export class MemoryCluster {
       holdMs?: number;
       stateVersion?: number;
       cleanup?: CleanupPolicy;
-      checks?: NodeOptions["checks"];
+      checks?: MemberNodeOptions["checks"];
       consoleDirectory?: string | undefined;
       idleMs?: number;
     },
@@ -193,7 +193,19 @@ export class MemoryCluster {
     const peer = this.network.join(() => self.info());
     const rpc = this.#withObservedCaller(peer, self);
     const fatal: unknown[] = [];
-    const nodeOptions: NodeOptions = {
+    const node = new MemberNode({
+      identity,
+      self,
+      log,
+      store: state,
+      transport: peer,
+      rpc,
+      network: NO_NETWORK,
+      clock: this.#clock,
+      scheduler: new TurnScheduler(this.#clock),
+      rng: systemRng,
+      logger: this.#loggerOf(name),
+      host: { ...HOST },
       minNode,
       peers: peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
       secrets: this.#secrets,
@@ -213,24 +225,7 @@ export class MemoryCluster {
       ...(options.cleanup === undefined ? {} : { cleanup: options.cleanup }),
       ...(options.checks === undefined ? {} : { checks: options.checks }),
       onFatal: (error) => fatal.push(error),
-    };
-    const node = new MemberNode(
-      {
-        identity,
-        self,
-        log,
-        state,
-        transport: peer,
-        rpc,
-        network: NO_NETWORK,
-        clock: this.#clock,
-        scheduler: new TurnScheduler(this.#clock),
-        rng: systemRng,
-        logger: this.#loggerOf(name),
-        host: { ...HOST },
-      },
-      nodeOptions,
-    );
+    });
     await connectBeforeStart(node, peer, options.connectedTo);
     const url = await node.start();
     const end = async (): Promise<void> => {
@@ -289,35 +284,31 @@ export class MemoryCluster {
     const peer = this.network.join(() => self.info());
     const rpc = this.#withObservedCaller(peer, self);
     const logger = this.#loggerOf(name);
-    const node = new ClientNode(
-      {
-        identity,
-        self,
-        transport: peer,
-        rpc,
-        network: NO_NETWORK,
-        clock: this.#clock,
-        scheduler: new TurnScheduler(this.#clock),
-        rng: systemRng,
-        logger,
-        host: HOST,
+    const node = new ClientNode({
+      identity,
+      self,
+      transport: peer,
+      rpc,
+      network: NO_NETWORK,
+      clock: this.#clock,
+      scheduler: new TurnScheduler(this.#clock),
+      rng: systemRng,
+      logger,
+      host: HOST,
+      peers: options.peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
+      api: {
+        host: "127.0.0.1",
+        port: 0,
+        hosts: ["api.test"],
+        origins: ["http://console.test"],
+        idleMs: options.idleMs,
+        heapBytes: this.#heapBytes,
       },
-      {
-        peers: options.peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
-        api: {
-          host: "127.0.0.1",
-          port: 0,
-          hosts: ["api.test"],
-          origins: ["http://console.test"],
-          idleMs: options.idleMs,
-          heapBytes: this.#heapBytes,
-        },
-        agent,
-        cacheBytes: options.cacheBytes ?? 1024 * 1024,
-        holdMs: options.holdMs ?? 2_000,
-        ...(options.isLarge && { smallMachinesMax: 0 }),
-      },
-    );
+      agent,
+      cacheBytes: options.cacheBytes ?? 1024 * 1024,
+      holdMs: options.holdMs ?? 2_000,
+      ...(options.isLarge && { smallMachinesMax: 0 }),
+    });
     await connectBeforeStart(node, peer, options.connectedTo);
     const client: TestClient = {
       id: self.id,
@@ -355,7 +346,7 @@ export class MemoryCluster {
    */
   async bootstrap(
     count: number,
-    checksOf: (number: number) => NodeOptions["checks"] = () => ({}),
+    checksOf: (number: number) => MemberNodeOptions["checks"] = () => ({}),
   ): Promise<TestNode[]> {
     const peers = Array.from({ length: count }, (_, i) => i + 1);
     const nodes = await Promise.all(

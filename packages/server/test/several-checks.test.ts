@@ -11,7 +11,7 @@ const DAMPING_MS = 5_000;
 
 /** A publisher on a real state machine, and an instance whose checks `a` and `b` have been passing for a long time. */
 async function open() {
-  const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const state = await openStore({ path: ":memory:", logger: NO_LOGGER });
   const clock = new ManualClock();
   const writeAsLeader = async (command: Command) => {
     const index = state.applied().index + 1;

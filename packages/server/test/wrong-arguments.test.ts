@@ -39,7 +39,7 @@ const SET: Command = { type: "kvSet", pairs: [["color", "blue"]] };
 
 const disk = { fileSystem: new MemoryFileSystem(), directory: "/data", group: "g" };
 const log = new MemoryLogStore();
-const state = await openStore({ components: { logger }, options: { path: ":memory:" } });
+const state = await openStore({ path: ":memory:", logger });
 const fatal: unknown[] = [];
 let member: entry.MemberNode;
 
@@ -60,11 +60,11 @@ const optionalParts = () => ({
   network: { lookup: async () => [], interfaces: () => [] },
 });
 const newMember = () =>
-  new MemberNode({ ...partsOf(newIdentity(), ROLE.server), log, state }, { minNode: 1, onFatal: nothing });
+  new MemberNode({ ...partsOf(newIdentity(), ROLE.server), log, store: state, minNode: 1, onFatal: nothing });
 
 async function startMember(): Promise<void> {
   const options = { minNode: 1, api: { port: 0 }, onFatal: (error: unknown) => fatal.push(error) };
-  member = new MemberNode({ ...partsOf(IdentityFile.open(disk), ROLE.server), log, state }, options);
+  member = new MemberNode({ ...partsOf(IdentityFile.open(disk), ROLE.server), log, store: state, ...options });
   await member.start();
   await until(() => member.notReady === undefined, "the node is ready");
 }
@@ -148,8 +148,11 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "Self#info": NO_ARGUMENTS,
   "new MemberNode": () => ({
     args: [
-      { ...partsOf(newIdentity(), ROLE.server), ...optionalParts(), log, state },
       {
+        ...partsOf(newIdentity(), ROLE.server),
+        ...optionalParts(),
+        log,
+        store: state,
         ...SHARED_OPTIONS,
         minNode: 1,
         raft: { heartbeatMs: 50 },
@@ -159,7 +162,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
         onFatal: nothing,
       },
     ],
-    call: (components, options) => new MemberNode(components, options),
+    call: (options) => new MemberNode(options),
   }),
   "MemberNode#write": () => ({ args: [SET], call: (command) => member.write(command) }),
   "MemberNode#observe": () => ({ args: observed(), call: (info, address) => member.observe(info, address) }),
@@ -168,13 +171,19 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "MemberNode#backup": NO_ARGUMENTS,
   "new ClientNode": () => ({
     args: [
-      { ...partsOf(newIdentity(), ROLE.client), ...optionalParts() },
-      { ...SHARED_OPTIONS, cacheBytes: 9, holdMs: 9, isUnencrypted: false },
+      {
+        ...partsOf(newIdentity(), ROLE.client),
+        ...optionalParts(),
+        ...SHARED_OPTIONS,
+        cacheBytes: 9,
+        holdMs: 9,
+        isUnencrypted: false,
+      },
     ],
-    call: (components, options) => new ClientNode(components, options),
+    call: (options) => new ClientNode(options),
   }),
   "ClientNode#observe": () => {
-    const client = new ClientNode(partsOf(newIdentity(), ROLE.client), {});
+    const client = new ClientNode(partsOf(newIdentity(), ROLE.client));
     return { args: observed(), call: (info, address) => client.observe(info, address) };
   },
   "ClientNode#start": NO_ARGUMENTS,

@@ -56,7 +56,7 @@ async function msEach(work: (nth: number) => Promise<void>): Promise<number> {
 }
 
 async function copy({ store }: Fleet): Promise<void> {
-  const other = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const other = await openStore({ path: ":memory:", logger: NO_LOGGER });
   const source = await store.snapshot();
   const sink = await other.restore(source.position, source.membership);
   for await (const chunk of source.chunks) await sink.write(chunk);

@@ -7,4 +7,4 @@ export { openStore } from "./open-store.ts";
 export { stateHash } from "./snapshot/state-hash.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";
 export type { Store } from "./store.ts";
-export type { StoreComponents, StoreOptions } from "./store-arguments.ts";
+export type { StoreOptions } from "./store-arguments.ts";

@@ -1,11 +1,11 @@
 import { TurnScheduler } from "@dister/model/scheduling";
-import { checkFields, guardedLogger } from "@dister/types/internal/arguments";
+import { guardedLogger } from "@dister/types/internal/arguments";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { lockPath, prepareFile } from "./sqlite/database-file.ts";
 import { takeFileLock } from "./sqlite/file-lock.ts";
 import { assertInstalled } from "./sqlite/installation.ts";
 import { Store } from "./store.ts";
-import { checkComponents, checkOptions, type StoreComponents, type StoreOptions } from "./store-arguments.ts";
+import { checkOptions, type StoreOptions } from "./store-arguments.ts";
 
 /**
  * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
@@ -14,27 +14,23 @@ import { checkComponents, checkOptions, type StoreComponents, type StoreOptions 
  *   database; `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
  * @example
  * ```js
- * await using store = await openStore({ options: { path: "state.db" } });
+ * await using store = await openStore({ path: "state.db" });
  * const payload = encodeCommand({ command: { type: "kvSet", pairs: [["color", "blue"]] } });
  * await store.apply([{ index: store.applied().index + 1, payload }]);
  * console.log(store.kv("color").value);
  * ```
  */
-export async function openStore(given: { components?: StoreComponents; options: StoreOptions }): Promise<Store> {
-  checkFields("the argument of openStore", given, ["components", "options"]);
-  const { components = {} } = given;
-  checkComponents(components);
-  checkOptions(given.options);
-  const { image } = given.options;
-  const options = { ...given.options, ...(image && { image: Buffer.from(image) }) };
-  const logger = guardedLogger(components.logger);
-  const { scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = components;
-  assertInstalled(options.path);
+export async function openStore(options: StoreOptions): Promise<Store> {
+  checkOptions(options);
+  const { path, image, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = options;
+  const copied = { ...options, ...(image && { image: Buffer.from(image) }) };
+  const logger = guardedLogger(options.logger);
+  assertInstalled(path);
   // Lock first, because `prepareFile` removes files that another store may be writing.
-  const unlock = options.path === MEMORY_PATH ? () => {} : takeFileLock(await lockPath(options.path));
+  const unlock = path === MEMORY_PATH ? () => {} : takeFileLock(await lockPath(path));
   try {
-    await prepareFile(options.path);
-    return await Store.open({ logger, scheduler, unlock }, options);
+    await prepareFile(path);
+    return await Store.open({ logger, scheduler, unlock }, copied);
   } catch (error) {
     unlock();
     throw error;

@@ -4,7 +4,6 @@ import {
   checkFields,
   checkInteger,
   checkMethods,
-  checkObject,
   checkString,
   invalidArgument,
 } from "@dister/types/internal/arguments";
@@ -14,7 +13,7 @@ import { SNAPSHOT_META, type SnapshotMeta } from "./snapshot/chunk-list.ts";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { assertStateVersion, checkMembership } from "./state-version.ts";
 
-/** Where a store keeps its state. An unknown field is refused with `DISTER_ERR_INVALID`. */
+/** The options of {@link openStore}. Only `path` is required. An unknown field is refused with `DISTER_ERR_INVALID`. */
 export interface StoreOptions {
   /**
    * The database file, in an existing directory; `:memory:` for an in-memory state. While the store is open, it
@@ -28,31 +27,22 @@ export interface StoreOptions {
    * cluster must use the same size, so that their snapshots of the same position consist of identical chunks.
    */
   readonly chunkBytes?: number;
-}
-
-/** What a store can share with the rest of its process. Both parts have defaults. */
-export interface StoreComponents {
   /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
   readonly logger?: Logger;
   /** Divides checkpoints, snapshots, and digests into turns of the event loop; default: one for this store alone. */
   readonly scheduler?: Scheduler;
 }
 
-export function checkComponents(components: StoreComponents): void {
-  checkObject("components", components);
-  const { logger, scheduler } = components;
-  if (logger !== undefined) checkMethods("components.logger", logger, ["info", "warn", "error"]);
-  if (scheduler !== undefined) checkMethods("components.scheduler", scheduler, ["next"]);
-}
-
 export function checkOptions(options: StoreOptions): void {
-  checkFields("options", options, ["path", "image", "chunkBytes"]);
-  const { path, image, chunkBytes } = options;
+  checkFields("options", options, ["path", "image", "chunkBytes", "logger", "scheduler"]);
+  const { path, image, chunkBytes, logger, scheduler } = options;
   checkString("options.path", path);
   // The driver removes such spaces, and would open another file than the one that is locked.
   if (path !== path.trim()) throw invalidArgument("options.path", path, "a path without spaces at its ends");
   if (image !== undefined) checkBytes("options.image", image);
   if (chunkBytes !== undefined) checkInteger("options.chunkBytes", chunkBytes, 64, LIMITS.snapshotChunkBytes);
+  if (logger !== undefined) checkMethods("options.logger", logger, ["info", "warn", "error"]);
+  if (scheduler !== undefined) checkMethods("options.scheduler", scheduler, ["next"]);
   if (path === MEMORY_PATH) return;
   if (image !== undefined)
     throw invalidArgument("options.image", image, "none, because only a state in memory has an image");

@@ -41,10 +41,10 @@ import { load } from "./sqlite/load.ts";
 import { createDatabase, FilePersister, MemoryPersister, type Persister } from "./sqlite/persister.ts";
 import { schemaSql } from "./sqlite/schema.ts";
 import { emptyState, type State } from "./state.ts";
-import { checkedMeta, type StoreComponents, type StoreOptions } from "./store-arguments.ts";
+import { checkedMeta, type StoreOptions } from "./store-arguments.ts";
 import { TABLES } from "./tables.ts";
 
-interface StoreParts extends Required<StoreComponents> {
+interface StoreParts extends Required<Pick<StoreOptions, "logger" | "scheduler">> {
   /** Releases the lock of the database. */
   readonly unlock: () => void;
 }

@@ -16,7 +16,7 @@ const PACKAGE = join(import.meta.dirname, "..");
 /** A program that saves an entry in the database `path`, and prints "saved" or its error. */
 const programFor = (path: string): string => `
   import { openStore } from "@dister/store";
-  openStore({ options: { path: ${JSON.stringify(path)} } })
+  openStore({ path: ${JSON.stringify(path)} })
     .then((store) => store.apply([{ index: 1, kind: 1, payload: new Uint8Array() }]).then(() => store.close()))
     .then(() => console.log("saved"), (error) => console.log(error.code, error.message));`;
 

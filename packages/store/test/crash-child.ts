@@ -10,7 +10,7 @@ import { crashEntry, FURTHER } from "./crash-entries.ts";
 const path = process.argv[2]!;
 
 async function main(): Promise<void> {
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path } });
+  const store = await openStore({ path, logger: NO_LOGGER });
   for (let round = 1; ; round++) {
     const from = store.applied().index + 1;
     const length = 1 + ((from * 7) % 40);
@@ -23,7 +23,7 @@ async function main(): Promise<void> {
 
 /** Restores a snapshot of another store that is a few entries ahead. */
 async function restoreFurther(store: Store): Promise<void> {
-  const ahead = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const ahead = await openStore({ path: ":memory:", logger: NO_LOGGER });
   await pour(store, ahead);
   const from = store.applied().index + 1;
   await ahead.apply(Array.from({ length: FURTHER }, (_, at) => crashEntry(from + at)));

@@ -22,7 +22,7 @@ export class Fleet {
   }
 
   static async of(size: number): Promise<Fleet> {
-    const fleet = new Fleet(await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } }));
+    const fleet = new Fleet(await openStore({ path: ":memory:", logger: NO_LOGGER }));
     await fleet.write({ type: "roleSet", role: { name: NODE_ROLE, rules: ["service:read"] } });
     await fleet.write({ type: "tokenAdd", token: ROOT, isFirst: true });
     await fleet.invite("reusable", { services: SERVICES, reusable: true });

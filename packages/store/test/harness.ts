@@ -20,7 +20,7 @@ export const WALL_OFFSET_MS = 1_790_000_000_000;
 
 /** Opens a store without a logger and closes it at the end of the test. */
 export async function open(path = ":memory:"): Promise<Store> {
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path } });
+  const store = await openStore({ path, logger: NO_LOGGER });
   onTestFinished(() => store.close());
   return store;
 }

@@ -14,7 +14,7 @@ test("an in-memory store continues from an image with position, keys, and reques
   await first.close();
 
   for (let time = 0; time < 2; time++) {
-    const again = await openStore({ components, options: { path: ":memory:", image } });
+    const again = await openStore({ path: ":memory:", image, ...components });
     expect(again.applied()).toEqual({ index: 1, term: 1 });
     expect(again.kv("a")?.value).toBe("v");
     expect(again.kv("b")).toBeUndefined();
@@ -26,7 +26,7 @@ test("an in-memory store continues from an image with position, keys, and reques
 });
 
 test("an image for a database in a file is rejected", async () => {
-  await expect(openStore({ components, options: { path: "/nowhere.db", image: new Uint8Array(1) } })).rejects.toThrow(
+  await expect(openStore({ path: "/nowhere.db", image: new Uint8Array(1), ...components })).rejects.toThrow(
     /only a state in memory/,
   );
 });

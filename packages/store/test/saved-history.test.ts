@@ -12,7 +12,7 @@ import { temporaryDirectory } from "./temporary-directory.ts";
 /** The store that a node has after a crash: that of the last checkpoint. */
 async function afterCrash(crashed: Store): Promise<Store> {
   const options = { path: ":memory:", image: crashed.image() };
-  const store = await openStore({ components: { logger: NO_LOGGER }, options });
+  const store = await openStore({ ...options, logger: NO_LOGGER });
   onTestFinished(() => store.close());
   return store;
 }

@@ -124,8 +124,11 @@ const FUNCTIONS: Record<string, () => unknown[] | Promise<unknown[]>> = {
   moveDatabaseAside: () => [temporaryDirectory().file("state.db")],
   openStore: () => [
     {
-      components: { logger: NO_LOGGER, scheduler: undefined },
-      options: { path: ":memory:", image: undefined, chunkBytes: 64 },
+      path: ":memory:",
+      image: undefined,
+      chunkBytes: 64,
+      logger: NO_LOGGER,
+      scheduler: undefined,
     },
   ],
   restoreBackup: async () => [...(await FUNCTIONS["inspectBackup"]!()), await open(), ["secret"]],
@@ -246,7 +249,7 @@ test("a transfer of a snapshot continues after wrong values for its chunks", asy
 });
 
 test("a store needs only a path, and an entry only an index and a command", async () => {
-  const store = await openStore({ options: { path: ":memory:" } });
+  const store = await openStore({ path: ":memory:" });
   const command: Command = { type: "kvAdd", key: "count", by: 1 };
   await store.apply([1, 2].map((index) => ({ index, payload: encodeCommand({ command }) })));
   expect(store.kvPage({ prefix: "", limit: 1 })).toMatchObject([{ key: "count", value: "2" }]);

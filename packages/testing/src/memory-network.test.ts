@@ -9,7 +9,7 @@ import { SeededRng } from "./seeded-rng.ts";
 
 function lab(seed: number): PeerLab {
   const clock = new ManualClock();
-  const network = new MemoryNetwork({ clock, rng: new SeededRng(seed) }, { delayMsMax: 5 });
+  const network = new MemoryNetwork({ clock, rng: new SeededRng(seed), delayMsMax: 5 });
   let nextPort = 1;
   return {
     start(id, { address, group = "g", cluster = "" } = {}) {
@@ -61,10 +61,13 @@ const B = "00000000000000BB";
 
 function faulty(seed: number): string[] {
   const clock = new ManualClock();
-  const network = new MemoryNetwork(
-    { clock, rng: new SeededRng(seed) },
-    { delayMsMax: 40, dropRate: 0.2, doubleRate: 0.2 },
-  );
+  const network = new MemoryNetwork({
+    clock,
+    rng: new SeededRng(seed),
+    delayMsMax: 40,
+    dropRate: 0.2,
+    doubleRate: 0.2,
+  });
   const trace: string[] = [];
   const members = [A, B].map((id, at) => {
     const member = network.join(() => info(id, { group: "g", cluster: "", ports: { raft: at + 1, repl: 0, api: 0 } }));

@@ -1,4 +1,5 @@
 import type { Clock, NodeId, NodeInfo, PeerAddress, Rng } from "@dister/types";
+import { checkFields, checkObject } from "@dister/types/internal/arguments";
 import { type MemoryLane, MemoryPeer, type MemoryWires } from "./memory-peer.ts";
 
 /** Behavior of one direction between two nodes. */
@@ -14,6 +15,16 @@ export interface LinkBehavior {
   readonly dropRate: number;
   /** Share of duplicated Raft messages, 0 to 1. */
   readonly doubleRate: number;
+}
+
+/** The options of a {@link MemoryNetwork}. The fields of {@link LinkBehavior} are the default of all links. */
+export interface MemoryNetworkOptions extends Partial<LinkBehavior> {
+  /** Delays the messages; for example a `ManualClock`. */
+  readonly clock: Clock;
+  /** Draws the delays and the losses; for example a `SeededRng`. */
+  readonly rng: Rng;
+  /** The pause between two attempts to connect, in milliseconds; default 50. */
+  readonly reconnectMs?: number;
 }
 
 const QUIET: LinkBehavior = Object.freeze({ delayMsMin: 0, delayMsMax: 1, dropRate: 0, doubleRate: 0 });
@@ -36,14 +47,14 @@ export class MemoryNetwork implements MemoryWires {
   readonly #busyUntil = new Map<string, number>();
   readonly #members = new Map<NodeId, MemoryPeer>();
 
-  /** @param options - default behavior of links, and the pause between connection attempts. */
-  constructor(
-    components: { clock: Clock; rng: Rng },
-    options: Partial<LinkBehavior> & { readonly reconnectMs?: number } = {},
-  ) {
-    this.clock = components.clock;
-    this.#rng = components.rng;
-    const { reconnectMs = 50, ...behavior } = options;
+  /** @throws DisterError `DISTER_ERR_INVALID` for an unknown option, and without `clock` or `rng`. */
+  constructor(options: MemoryNetworkOptions) {
+    checkFields("options", options, ["clock", "rng", "reconnectMs", ...Object.keys(QUIET)]);
+    const { clock, rng, reconnectMs = 50, ...behavior } = options;
+    checkObject("options.clock", clock);
+    checkObject("options.rng", rng);
+    this.clock = clock;
+    this.#rng = rng;
     this.reconnectMs = reconnectMs;
     this.#usual = { ...QUIET, ...behavior };
   }

@@ -16,8 +16,6 @@ export type { CallHandler } from "./connection/call-server.ts";
 export { type ReceiveOptions, receive, type SendOptions, send } from "./connection/one-shot.ts";
 export type {
   SelfInfo,
-  TcpPeersComponents,
-  TcpPeersConfig,
   TcpPeersOptions,
   WireAddress,
 } from "./peers/peers-config.ts";

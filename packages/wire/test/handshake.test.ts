@@ -361,10 +361,12 @@ test("a port in use is a configuration error, and the other port is closed", asy
   const options = { host: "127.0.0.1", group: "g", self: () => infoOf(B) };
   const components = { clock: systemClock, rng: systemRng, logger: NO_LOGGER };
   const free = await listening(() => {});
-  await expect(
-    TcpPeers.listen({ components, options: { ...options, ports: { raft: 0, repl: taken } } }),
-  ).rejects.toMatchObject({ code: "DISTER_ERR_CONFIG", details: { key: "Ports.repl" } });
-  await expect(
-    TcpPeers.listen({ components, options: { ...options, ports: { raft: free, repl: 0 } } }),
-  ).rejects.toMatchObject({ code: "DISTER_ERR_CONFIG", details: { key: "Ports.raft" } });
+  await expect(TcpPeers.listen({ ...options, ports: { raft: 0, repl: taken }, ...components })).rejects.toMatchObject({
+    code: "DISTER_ERR_CONFIG",
+    details: { key: "Ports.repl" },
+  });
+  await expect(TcpPeers.listen({ ...options, ports: { raft: free, repl: 0 }, ...components })).rejects.toMatchObject({
+    code: "DISTER_ERR_CONFIG",
+    details: { key: "Ports.raft" },
+  });
 });

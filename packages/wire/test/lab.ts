@@ -2,14 +2,7 @@ import type { PeerLab, PeerNode } from "@dister/testing/conformance";
 import { SteadyClock, until } from "@dister/testing/internal";
 import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import {
-  type PeerTls,
-  TcpPeers,
-  type TcpPeersComponents,
-  type TcpPeersOptions,
-  TlsCredentials,
-  type TlsPem,
-} from "@dister/wire";
+import { type PeerTls, TcpPeers, type TcpPeersOptions, TlsCredentials, type TlsPem } from "@dister/wire";
 
 export const A = "00000000000000AA";
 export const B = "00000000000000BB";
@@ -46,17 +39,18 @@ export function tlsOf(pem: TlsPem, { group = "g", strictHosts = false, client = 
 export function open(
   id: string,
   options: Partial<TcpPeersOptions> = {},
-  components: Partial<TcpPeersComponents> = {},
+  components: Pick<TcpPeersOptions, "clock" | "rng" | "logger"> = {},
 ): Promise<TcpPeers> {
   return TcpPeers.listen({
-    components: { clock: new SteadyClock(), rng: systemRng, logger: NO_LOGGER, ...components },
-    options: {
-      host: "127.0.0.1",
-      ports: { raft: 0, repl: 0 },
-      group: "g",
-      self: () => infoOf(id, { group: options.group ?? "g" }),
-      ...options,
-    },
+    host: "127.0.0.1",
+    ports: { raft: 0, repl: 0 },
+    group: "g",
+    self: () => infoOf(id, { group: options.group ?? "g" }),
+    ...options,
+    clock: new SteadyClock(),
+    rng: systemRng,
+    logger: NO_LOGGER,
+    ...components,
   });
 }
 

@@ -88,6 +88,6 @@ test.each<[Partial<TcpPeersOptions>, string]>([
   [{ secret: "long and random" }, "DISTER_ERR_CONFIG"],
   [{ insecure: true }, "DISTER_ERR_CONFIG"],
 ])("L4: listening on a public address with %j ends with %s", async (guard, code) => {
-  const listening = TcpPeers.listen({ options: { host: "192.0.2.1", self: { id: A }, ...guard } });
+  const listening = TcpPeers.listen({ host: "192.0.2.1", self: { id: A }, ...guard });
   await expect(listening).rejects.toMatchObject({ code });
 });

@@ -142,10 +142,9 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
       ...guards,
     };
     return {
-      args: [{ components: { clock, rng, logger: NO_LOGGER }, options }],
-      call: async (config: { options: { host: unknown } }) => {
-        const given =
-          typeof config?.options?.host === "string" ? { ...config, options: onLoopback(config.options) } : config;
+      args: [{ ...options, clock, rng, logger: NO_LOGGER }],
+      call: async (wrong: { host: unknown }) => {
+        const given = typeof wrong?.host === "string" ? onLoopback(wrong) : wrong;
         await (await wire.TcpPeers.listen(given as never)).close();
       },
       alsoRight: /ecret = (1,)?[0,]* \(object\)/,

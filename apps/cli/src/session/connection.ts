@@ -77,7 +77,7 @@ export function connect(
     localTrustFile: () => undefined,
   };
   const platform = { env: withRootToken(env, urls), fetch, ...(warn && { warn }), ...tunneled };
-  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, platform);
+  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides, platform });
   return { client, urls, tunnel, write: requestId === undefined ? {} : { requestId } };
 }
 

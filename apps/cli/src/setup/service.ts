@@ -126,7 +126,13 @@ export class Service {
   /** Returns a client that verifies the node by its public key, and ignores any token in the environment variables. */
   connect(token?: string): Client {
     const { api, paths } = this.#machine;
-    return connect({ urls: `https://${api}`, caFile: paths.publicKey, token, transport: "http" }, { env: {} });
+    return connect({
+      urls: `https://${api}`,
+      caFile: paths.publicKey,
+      token,
+      transport: "http",
+      platform: { env: {} },
+    });
   }
 
   /**

@@ -193,10 +193,14 @@ function readable(line: string): LogLine {
 /** Waits until every node is ready. @returns the name of the leader, if known. */
 async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Promise<string | undefined> {
   const clients = nodes.map(({ url }) =>
-    connect(
-      { urls: url, timeoutMs: 1_000, retries: 0, transport: "http", fetch: lightFetch(request) },
-      WITHOUT_CREDENTIALS,
-    ),
+    connect({
+      urls: url,
+      timeoutMs: 1_000,
+      retries: 0,
+      transport: "http",
+      fetch: lightFetch(request),
+      platform: WITHOUT_CREDENTIALS,
+    }),
   );
   for (const [at, node] of nodes.entries()) {
     const isReady = async (): Promise<boolean> =>

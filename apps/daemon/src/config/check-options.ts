@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 // A default import, because older versions of Node.js lack `getCACertificates`. With a named import, they would fail to load the
 // program before it can report that they are too old.
 import tls, { type SecureContext } from "node:tls";
-import type { NodeOptions } from "@dister/server";
+import type { MemberNodeOptions } from "@dister/server";
 import { type Config, DisterError, LIMITS } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
 
@@ -14,7 +14,7 @@ import { isLoopback } from "@dister/types/internal/addresses";
 export function checkOptions(
   { Checks: { ca, ...checks } }: Pick<Config, "Checks">,
   openFilesMax: number = Number.POSITIVE_INFINITY,
-): NonNullable<NodeOptions["checks"]> {
+): NonNullable<MemberNodeOptions["checks"]> {
   // Checks get at most a quarter of the file descriptors. The others are for peers, clients, and files.
   const openMax = Math.min(LIMITS.checksOpenMax, Math.ceil(openFilesMax / 4));
   return { ...checks, secureContext: ca === "" ? null : trust(ca), openMax, loopbackNames: loopbackNames() };

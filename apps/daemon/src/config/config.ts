@@ -3,7 +3,7 @@ import { resolve, sep } from "node:path";
 import { repeatedKey, repeatedKeyText } from "@dister/model/json";
 import { parseDuration } from "@dister/model/text";
 import { type Config, DisterError, ROLE } from "@dister/types";
-import { nearest } from "@dister/types/internal/arguments";
+import { accepts, checkObject, nearest } from "@dister/types/internal/arguments";
 import { assertPrivatePath } from "@dister/types/internal/files";
 import { CONFIG_DEFAULTS, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
@@ -19,6 +19,12 @@ export interface ConfigSources {
   /** Flags by lower-case name, such as `minnode`. */
   readonly flags: ReadonlyMap<string, string>;
 }
+
+const checkSources = accepts.fields<ConfigSources>({
+  cfg: accepts.optional(accepts.string(0)),
+  env: checkObject,
+  flags: checkObject,
+});
 
 type Tree = { [key: string]: unknown };
 
@@ -91,7 +97,9 @@ export function isBooleanFlag(flag: string): boolean {
  * const config = loadConfig({ env: process.env, flags: new Map([["minnode", "1"]]) });
  * ```
  */
-export function loadConfig({ cfg, env, flags }: ConfigSources): Config {
+export function loadConfig(options: ConfigSources): Config {
+  checkSources("options", options);
+  const { cfg, env, flags } = options;
   const tree: Tree = {};
   mergeFile(tree, readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {}, CONFIG_DEFAULTS as Tree, "");
   for (const name of variablesOf(env)) {

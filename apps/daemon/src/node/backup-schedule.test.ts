@@ -18,7 +18,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
 async function someBackup(): Promise<Buffer> {
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
   onTestFinished(() => store.close());
   const payload = encodeCommand({
     requestId: "r",
@@ -58,7 +58,7 @@ async function setUp() {
       node: NODE,
       cluster: () => CLUSTER,
       backup,
-      fileSystem: new NodeFileSystem(takeFileLock),
+      fileSystem: new NodeFileSystem({ lock: takeFileLock }),
       clock,
       logger: { ...NO_LOGGER, error },
     };

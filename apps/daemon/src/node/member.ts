@@ -3,7 +3,8 @@
 import { join } from "node:path";
 import { openLog } from "@dister/log";
 import { FileWatch } from "@dister/log/internal";
-import { MemberNode, type NodeComponents, type NodeOptions } from "@dister/server";
+import { MemberNode } from "@dister/server";
+import type { MemberSettings, NodeComponents } from "@dister/server/internal";
 import { openStore, type Store } from "@dister/store";
 import { moveDatabaseAside } from "@dister/store/internal";
 import { type DisterError, type FileSystem, isDisterError } from "@dister/types";
@@ -40,7 +41,7 @@ interface Start {
 /** Starts a node that stores the cluster's data (role `server` or `monitor`), after opening its log and its database. */
 export async function startMember(
   parts: Parts,
-  options: Omit<NodeOptions, "onFatal">,
+  options: Omit<MemberSettings, "onFatal">,
   { fileSystem, directory, damagedStart, handshakes, adapters, close }: Start,
 ): Promise<{ node: MemberNode; url: string; failed: Promise<never> }> {
   const { rpc, logger } = parts;
@@ -54,8 +55,8 @@ export async function startMember(
   failed.catch(() => undefined);
   let schedule: BackupSchedule | undefined;
   const host = parts.host && { ...parts.host, backups: () => schedule };
-  const components = { ...parts, host, log, state: store, applicationRules, serviceMetrics: reportMetrics(store) };
-  const node = new MemberNode(components, { ...options, onFatal: (error) => fail(error) });
+  const components = { ...parts, host, log, store, applicationRules, serviceMetrics: reportMetrics(store) };
+  const node = new MemberNode({ ...components, ...options, onFatal: (error) => fail(error) });
   handshakes.attach(node);
   closers.push(() => node.stop());
   const url = await node.start().catch(refuse);
@@ -94,15 +95,11 @@ export function moveDataAside(savePath: string): ReturnType<typeof reset> {
 /** Opens the log and the database of a member. */
 async function openData(parts: Parts & Pick<Start, "fileSystem" | "directory">, closers: (() => unknown)[]) {
   const { fileSystem, directory, identity, logger } = parts;
-  const components = { fileSystem, logger: partLogger(logger, "log") };
-  const log = await identity.openLog((options) => openLog({ components, options }));
+  const log = await identity.openLog((place) => openLog({ ...place, fileSystem, logger: partLogger(logger, "log") }));
   closers.push(() => log.close());
   const path = join(directory, "state.db");
   const open = (): Promise<Store> =>
-    openStore({
-      components: { scheduler: parts.scheduler, logger: partLogger(logger, "store") },
-      options: { path },
-    });
+    openStore({ path, scheduler: parts.scheduler, logger: partLogger(logger, "store") });
   const store = await open().catch(async (error: unknown) => {
     // A damaged database can be rebuilt only if the log was never compacted, and so still contains every write.
     if (!isDisterError(error, "DISTER_ERR_DAMAGED") || log.base().index > 0) throw error;

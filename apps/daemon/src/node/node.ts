@@ -6,17 +6,15 @@ import { TurnScheduler } from "@dister/model/scheduling";
 import {
   type AgentOptions,
   type ApiOptions,
-  type ClientComponents,
   ClientNode,
   type HelloAddress,
   type Identity,
   IdentityFile,
   type MemberNode,
-  type NodeOptions,
   parsePeerAddress,
   Self,
 } from "@dister/server";
-import { machineNetwork } from "@dister/server/internal";
+import { type ClientComponents, type MemberSettings, machineNetwork } from "@dister/server/internal";
 import { takeFileLock } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import {
@@ -165,7 +163,7 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
 
 async function compose(config: Config, outputs: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
   const { logger, audit, onLeft = () => void closeAll(closers).catch(() => undefined) } = outputs;
-  const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
+  const fileSystem: FileSystem = new NodeFileSystem({ lock: takeFileLock });
   const place = dataDirectories(config.SavePath);
   assertFinished(fileSystem, place);
   const { directory } = place;
@@ -193,17 +191,17 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const handshakes = new Handshakes(damagedStart);
   const filesMax = openFilesMax();
   const peers = await TcpPeers.listen({
-    components: { clock, rng, logger: partLogger(logger, "peers") },
-    options: {
-      host: config.Listen,
-      ports: config.Ports,
-      ...peerCredentials(config, tls),
-      insecure: config.Insecure,
-      connectionsMax: peerConnectionsMax(filesMax),
-      clientsMax: clientNodesMax(MEMORY, filesMax),
-      self: () => self.info(),
-      onInfo: (info, address) => handshakes.observe(info, address),
-    },
+    host: config.Listen,
+    ports: config.Ports,
+    ...peerCredentials(config, tls),
+    insecure: config.Insecure,
+    connectionsMax: peerConnectionsMax(filesMax),
+    clientsMax: clientNodesMax(MEMORY, filesMax),
+    self: () => self.info(),
+    onInfo: (info, address) => handshakes.observe(info, address),
+    clock,
+    rng,
+    logger: partLogger(logger, "peers"),
   });
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
@@ -288,7 +286,7 @@ function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServ
   return { host, raft: ports.raft, api: ports.api };
 }
 
-function memberOptions(config: Config, api: ApiOptions): Omit<NodeOptions, "api" | "onFatal"> {
+function memberOptions(config: Config, api: ApiOptions): Omit<MemberSettings, "api" | "onFatal"> {
   return {
     minNode: config.MinNode || undefined,
     isInvited: config.Tls.issuers.length > 0,
@@ -307,7 +305,8 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
   const cacheBytes = config.Cache.bytes;
   const peers = helloAddresses(config);
   const isUnencrypted = dialsUnencrypted(config) && !config.Insecure;
-  return new ClientNode(components, {
+  return new ClientNode({
+    ...components,
     peers,
     scan: config.Scan,
     api,

@@ -22,16 +22,15 @@ const READ_BYTES = 1024 * 1024;
 
 /** Returns the real disk, log, and database for the offline commands. */
 export function offlineParts(
-  fileSystem: FileSystem = new NodeFileSystem(takeFileLock),
+  fileSystem: FileSystem = new NodeFileSystem({ lock: takeFileLock }),
   logTuning: Partial<LogTuning> = {},
 ): OfflineParts {
   return {
     fileSystem,
     rng: systemRng,
     wallMs: () => systemClock.wallMs(),
-    openLog: (directory, identity) =>
-      openLog({ components: { fileSystem, logger: NO_LOGGER }, options: { ...logTuning, directory, identity } }),
-    openStore: (path) => openStore({ components: { logger: NO_LOGGER }, options: { path } }),
+    openLog: (directory, identity) => openLog({ ...logTuning, directory, identity, fileSystem, logger: NO_LOGGER }),
+    openStore: (path) => openStore({ path, logger: NO_LOGGER }),
     removeTree,
     readFile,
   };

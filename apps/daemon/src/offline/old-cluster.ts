@@ -37,8 +37,13 @@ export async function assertNoCluster(config: Config, head: BackupHead): Promise
   tls?.close();
   const info = visitorOf(config);
   const peers = await TcpPeers.listen({
-    components: { clock, rng, logger: NO_LOGGER },
-    options: { host: "127.0.0.1", ports: ANY_PORTS, ...peerCredentials(config, tls), self: () => info },
+    host: "127.0.0.1",
+    ports: ANY_PORTS,
+    ...peerCredentials(config, tls),
+    self: () => info,
+    clock,
+    rng,
+    logger: NO_LOGGER,
   });
   const answers = await Promise.all(addresses.map((address) => memberAt(peers, address)));
   await peers.close();

@@ -291,8 +291,13 @@ async function hostileClientNode({ admin, leaderPorts }: AttackedCluster) {
   const own = { name: "hostile", id, boot: id, ip: "127.0.0.1", logid: 0, serviceid: 0, ports };
   const info: NodeInfo = { ...kind, ...own, cluster: status.cluster };
   const peers = await TcpPeers.listen({
-    components: { clock: systemClock, rng: systemRng, logger: NO_LOGGER },
-    options: { host: "127.0.0.1", ports, group, self: () => info },
+    host: "127.0.0.1",
+    ports,
+    group,
+    self: () => info,
+    clock: systemClock,
+    rng: systemRng,
+    logger: NO_LOGGER,
   });
   onTestFinished(() => peers.close());
   peers.setPeer(leader, { host: "127.0.0.1", ports: leaderPorts });

@@ -2,7 +2,7 @@ import { SortedList } from "@dister/model/collections";
 import { addressKey, isHealthy, isLastResort, stateOf } from "@dister/model/services";
 import { type BalancePolicy, DisterError } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
-import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
+import { type Balancer, type BalancerOptions, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
 import type { Explanation } from "../explanation.ts";
 import type { BalancedInstance } from "./balanced-instance.ts";
@@ -31,7 +31,7 @@ export interface Choice<T> extends Candidate {
   readonly instance: T;
 }
 
-interface ServiceBalancerComponents extends BalancerComponents {
+interface ServiceBalancerComponents extends Pick<BalancerOptions<unknown>, "rng" | "nowMs"> {
   /**
    * Returns whether the given address belongs to the caller's machine. Without this function, instances that listen only on
    * loopback are never chosen.
@@ -75,16 +75,16 @@ export class ServiceBalancer<T extends BalancedInstance> {
   #areLastResortsStale = true;
 
   constructor(
-    components: ServiceBalancerComponents,
+    { rng, nowMs, isCallerAt }: ServiceBalancerComponents,
     service: BalancedService,
     { policy, tags, meta, prefer }: Selection,
   ) {
     const slowStart = service.slowStartMs > 0 ? { durationMs: service.slowStartMs } : undefined;
     const idOf = ({ instance }: Choice<T>): string => instance.id;
     this.service = service;
-    this.#balancer = createBalancer(components, { policy, idOf, tagOrder: prefer, slowStart });
-    this.#ofLastResorts = createBalancer(components, { policy, idOf, tagOrder: prefer });
-    this.#isCallerAt = components.isCallerAt;
+    this.#balancer = createBalancer([], { policy, idOf, tagOrder: prefer, slowStart, rng, nowMs });
+    this.#ofLastResorts = createBalancer([], { policy, idOf, tagOrder: prefer, rng, nowMs });
+    this.#isCallerAt = isCallerAt;
     this.#tags = new Set(tags);
     this.#prefer = prefer ?? [];
     this.#meta = Object.entries(meta ?? {});

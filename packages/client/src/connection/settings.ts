@@ -55,6 +55,8 @@ export interface ClientOptions {
   readonly cacheDir?: string | undefined;
   /** Receives the errors of work in the background, which continues. Default: a warning, once for each outage or problem. */
   readonly onError?: ((error: Error) => unknown) | undefined;
+  /** For tests and simulations: replaces parts of the platform, such as `clock` and `env`. */
+  readonly platform?: Partial<Platform> | undefined;
 }
 
 /** Validated settings with defaults. Addresses have no trailing slash. */
@@ -96,6 +98,7 @@ const CLIENT_OPTIONS = [
   "fetch",
   "cacheDir",
   "onError",
+  "platform",
 ] as const;
 
 const TIMER_MS_MAX = 2_147_483_647;

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { DriverSocket, type HostOptions, startTls, usesTls } from "./driver-socket.ts";
-import { type Finish, failureOf, type ProbeComponents, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, reasonOf } from "./probe.ts";
 
 /** Use of a connection by a probe. */
 export interface ConnectionHandler {
@@ -15,13 +15,8 @@ export interface ConnectionHandler {
  * is a failure.
  * @returns a function that closes the connection.
  */
-export function openConnection(
-  options: HostOptions,
-  components: ProbeComponents,
-  finish: Finish,
-  { onOpen, alpn }: ConnectionHandler,
-): () => void {
-  const socket = new DriverSocket(options, components, finish);
+export function openConnection(options: HostOptions, finish: Finish, { onOpen, alpn }: ConnectionHandler): () => void {
+  const socket = new DriverSocket(options, finish);
   socket.on("error", (error) => finish(failureOf(error, socket), reasonOf(error)));
   socket.on("close", () => finish("broken", "closed without a reply"));
   socket.on("connect", () => {

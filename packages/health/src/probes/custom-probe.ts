@@ -3,7 +3,6 @@ import { isAbsolute } from "node:path";
 import {
   type Finish,
   OUTPUT_CHARS_MAX,
-  type ProbeComponents,
   type ProbeOptions,
   type ProbeResult,
   reasonOf,
@@ -46,8 +45,8 @@ const ENVIRONMENT = Object.freeze({ PATH: "/usr/local/bin:/usr/bin:/bin", LANG: 
  * Runs an allowed executable: ok if it prints `1` and only white space around it, unless `result` is set. It runs as
  * the user of this process, in `/`, without input. At its end or timeout, the rest of its process group is killed.
  */
-export function customProbe(options: CustomProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return runProbe(options, components, (finish) => {
+export function customProbe(options: CustomProbeOptions): Promise<ProbeResult> {
+  return runProbe(options, ["script", "allowed", "result", "isTrusted"], (finish) => {
     const argv = argvOf(options.script);
     const refused = argv === undefined ? "script: not a list of words" : notAllowedReason(argv[0], options.allowed);
     if (argv === undefined || refused !== undefined) {

@@ -1,5 +1,5 @@
-import { DriverSocket, type HostOptions } from "./driver-socket.ts";
-import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { DriverSocket, HOST_NAMES, type HostOptions } from "./driver-socket.ts";
+import { type Finish, failureOf, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
 /** The login of {@link mysqlProbe} and {@link pgsqlProbe}. Nothing is taken from the environment or from `~/.pgpass`. */
 export interface DatabaseProbeOptions extends HostOptions {
@@ -19,13 +19,9 @@ export interface DatabaseProbeOptions extends HostOptions {
 type StartCheck = (options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish) => Promise<() => boolean>;
 
 /** Logs in to a database and runs `select 1`. */
-export function databaseProbe(
-  start: StartCheck,
-  options: DatabaseProbeOptions,
-  components: ProbeComponents,
-): Promise<ProbeResult> {
-  return runProbe(options, components, (finish) => {
-    const socket = new DriverSocket(options, components, finish);
+export function databaseProbe(start: StartCheck, options: DatabaseProbeOptions): Promise<ProbeResult> {
+  return runProbe(options, [...HOST_NAMES, "user", "pass", "database"], (finish) => {
+    const socket = new DriverSocket(options, finish);
     let endSession = (): boolean => false;
     start(options, socket, finish).then(
       (end) => {

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { guardedLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
-import { type Finish, failureOf, type ProbeComponents, type ProbeOptions, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeOptions, reasonOf } from "./probe.ts";
 
 /** Limit of the bytes that a target sends in one check; a login and the reply to `select 1` take less than 4 KiB. */
 export const TARGET_BYTES_MAX = 256 * 1024;
@@ -27,6 +27,9 @@ export function certificateName({ host, tls }: Pick<HostOptions, "host" | "tls">
   return typeof tls === "string" ? tls : host;
 }
 
+/** The fields that {@link HostOptions} adds. */
+export const HOST_NAMES = ["host", "port", "tls"] as const;
+
 /**
  * A socket that connects only to the probe's target, and limits the bytes that it receives. A driver can be given it before it is
  * connected.
@@ -37,7 +40,7 @@ export class DriverSocket extends Socket {
   hasConnected = false;
 
   /** @throws Error that names an option which contains control characters. They are never sent in any protocol, not even quoted. */
-  constructor(options: HostOptions, components: ProbeComponents, finish: Finish) {
+  constructor(options: HostOptions, finish: Finish) {
     super();
     for (const [field, value] of Object.entries(options)) {
       if (typeof value === "string" && /\p{Cc}/u.test(value)) throw new ControlCharacters(field);
@@ -45,7 +48,7 @@ export class DriverSocket extends Socket {
     guardEvents(this, finish);
     this.once("connect", () => (this.hasConnected = true));
     const { host, port, allow } = options;
-    const lookup = guardedLookup(host, allow, components.lookup);
+    const lookup = guardedLookup(host, allow, options.lookup);
     this.#dial = () => super.connect({ host, port, lookup });
   }
 

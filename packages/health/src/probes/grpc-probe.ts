@@ -2,9 +2,9 @@ import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 
 import { isIPv6, type Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { openConnection } from "./connection.ts";
-import { type HostOptions, usesTls } from "./driver-socket.ts";
+import { HOST_NAMES, type HostOptions, usesTls } from "./driver-socket.ts";
 import { grpcHealthRequest, readGrpcHealthReply } from "./grpc-health.ts";
-import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { type Finish, failureOf, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
 /** The target of {@link grpcProbe}. Without `tls`, the probe uses HTTP/2 in plain text. */
 export interface GrpcProbeOptions extends HostOptions {
@@ -16,13 +16,13 @@ export interface GrpcProbeOptions extends HostOptions {
 const REPLY_BYTES_MAX = 1_024;
 
 /** Calls the standard health service, `grpc.health.v1.Health/Check`: ok if the status is SERVING. */
-export function grpcProbe(options: GrpcProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return runProbe(options, components, (finish) => {
+export function grpcProbe(options: GrpcProbeOptions): Promise<ProbeResult> {
+  return runProbe(options, [...HOST_NAMES, "service"], (finish) => {
     let session: ClientHttp2Session | undefined;
     const onOpen = (socket: Socket): void => {
       session = checkHealth(socket, options, finish);
     };
-    const close = openConnection(options, components, finish, { onOpen, alpn: "h2" });
+    const close = openConnection(options, finish, { onOpen, alpn: "h2" });
     return () => {
       session?.destroy();
       close();

@@ -18,7 +18,6 @@ import {
   failureOf,
   OUTPUT_CHARS_MAX,
   oneLine,
-  type ProbeComponents,
   type ProbeOptions,
   type ProbeResult,
   reasonOf,
@@ -71,6 +70,18 @@ export const REST_BYTES_MAX = 16 * 1024 * 1024;
 /** Milliseconds without data after which the rest of a response is no longer read. An event stream, for example, never ends. */
 const REST_IDLE_MS = 1_000;
 
+const HTTP_NAMES = [
+  "url",
+  "method",
+  "headers",
+  "body",
+  "redirects",
+  "expect",
+  "contains",
+  "equals",
+  "showsBody",
+] as const;
+
 /**
  * Checks a target with an HTTP request. The check succeeds if the status is an expected one, and the body (or its first
  * 64 KiB) arrives in time and satisfies `contains` and `equals`. Each request has its own connection.
@@ -80,12 +91,12 @@ const REST_IDLE_MS = 1_000;
  * const { ok, output } = await httpProbe({ url: "http://127.0.0.1:8080/health", expect: "200-299", timeoutMs: 2_000 });
  * ```
  */
-export async function httpProbe(options: HttpProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
+export async function httpProbe(options: HttpProbeOptions): Promise<ProbeResult> {
   const expectation = expectationOf(options);
   const headers = read("headers", options.headers ?? "", parseCheckHeaders);
   const { method = "GET", body, redirects = 0, allow = allowAddress } = options;
   let rejection: Rejection | undefined;
-  const result = await runProbe(options, components, (finish) => {
+  const result = await runProbe(options, HTTP_NAMES, (finish) => {
     const closers: (() => void)[] = [];
     let isEnded = false;
     const send = (request: HttpRequest): void => {
@@ -101,7 +112,7 @@ export async function httpProbe(options: HttpProbeOptions, components: ProbeComp
         finish(isRedirected && verdict === "notRun" ? "unreachable" : verdict, ...rest);
       try {
         const onRejected = options.showsBody && !isRedirected ? (one: Rejection) => (rejection = one) : undefined;
-        closers.push(exchange(request, { options, components, expectation, finish: end, follow, onRejected }));
+        closers.push(exchange(request, { options, expectation, finish: end, follow, onRejected }));
       } catch (error) {
         end("notRun", reasonOf(error));
       }
@@ -134,7 +145,6 @@ interface Rejection {
 
 interface ExchangeParts {
   readonly options: HttpProbeOptions;
-  readonly components: ProbeComponents;
   readonly expectation: Expectation;
   readonly finish: Finish;
   readonly follow: (status: number, location: string) => void;
@@ -148,9 +158,9 @@ interface ExchangeParts {
  */
 function exchange(
   request: HttpRequest,
-  { options, components, expectation, finish, follow, onRejected }: ExchangeParts,
+  { options, expectation, finish, follow, onRejected }: ExchangeParts,
 ): () => void {
-  const socket = open(request, options, components);
+  const socket = open(request, options);
   let state: "open" | "failed" | "answered" | "redirected" = "open";
   const end = (next: typeof state, act: () => void): void => {
     if (state !== "open") return;
@@ -183,16 +193,16 @@ function exchange(
   socket.on("error", (error) => fail(failureOf(error, { hasConnected }), reasonOf(error)));
   socket.write(requestText(request));
   return () => {
-    if (state === "answered" && !reader.isOver) readRest(socket, options, components.clock);
+    if (state === "answered" && !reader.isOver) readRest(socket, options, options.clock);
     else socket.destroy();
   };
 }
 
 /** Opens the connection for a request. With https, the certificate must be valid for the name in the header `Host`. */
-function open(request: HttpRequest, { secureContext, verify }: HttpProbeOptions, components: ProbeComponents): Socket {
+function open(request: HttpRequest, { secureContext, verify, lookup: resolver }: HttpProbeOptions): Socket {
   const { url, allow } = request;
   const host = withoutBrackets(url.hostname);
-  const lookup = guardedLookup(host, allow, components.lookup);
+  const lookup = guardedLookup(host, allow, resolver);
   if (url.protocol === "http:") return connect({ host, port: Number(url.port || 80), lookup });
   const name = withoutBrackets(hostHeaderOf(request)[1].replace(/:\d*$/, ""));
   return connectTls({

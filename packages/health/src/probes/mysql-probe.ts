@@ -3,11 +3,11 @@ import type { TLSSocket } from "node:tls";
 import type { Connection } from "mysql2";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { type DriverSocket, driver, startTls, usesTls } from "./driver-socket.ts";
-import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
 
 /** Logs in to MySQL or MariaDB and runs `select 1`. Needs the driver `mysql2`. */
-export function mysqlProbe(options: DatabaseProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return databaseProbe(start, options, components);
+export function mysqlProbe(options: DatabaseProbeOptions): Promise<ProbeResult> {
+  return databaseProbe(start, options);
 }
 
 async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish): Promise<() => boolean> {

@@ -1,13 +1,13 @@
 import type { Client } from "pg";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { certificateName, type DriverSocket, driver, guardEvents, usesTls } from "./driver-socket.ts";
-import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
 
 const INVALID_REPLY = "login refused or invalid reply";
 
 /** Logs in to PostgreSQL and runs `select 1`. Needs the driver `pg`. */
-export function pgsqlProbe(options: DatabaseProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return databaseProbe(start, options, components);
+export function pgsqlProbe(options: DatabaseProbeOptions): Promise<ProbeResult> {
+  return databaseProbe(start, options);
 }
 
 async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish): Promise<() => boolean> {

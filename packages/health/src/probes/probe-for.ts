@@ -5,7 +5,7 @@ import { grpcProbe } from "./grpc-probe.ts";
 import { httpProbe } from "./http-probe.ts";
 import { mysqlProbe } from "./mysql-probe.ts";
 import { pgsqlProbe } from "./pgsql-probe.ts";
-import type { Probe, ProbeComponents, ProbeOptions } from "./probe.ts";
+import type { Probe, ProbeOptions } from "./probe.ts";
 import { redisProbe } from "./redis-probe.ts";
 import { tcpProbe } from "./tcp-probe.ts";
 
@@ -13,7 +13,7 @@ import { tcpProbe } from "./tcp-probe.ts";
 export type ProbedType = Exclude<CheckType, "ttl">;
 
 /** Common settings of the probes in one process. */
-export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allow" | "secureContext"> {
+export interface ProbeSettings extends Pick<ProbeOptions, "allow" | "secureContext" | "clock" | "lookup"> {
   /** Executables that `custom` checks may run; default: none. */
   readonly custom?: CustomChecks;
   /** True for a script or an HTTP request from a service file of this machine. The output then shows what it has returned. */
@@ -26,34 +26,40 @@ export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allo
  * @throws DisterError `DISTER_ERR_INVALID` with the name of a required field that the check does not have.
  */
 export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, settings: ProbeSettings = {}): Probe {
-  const { allow, secureContext, custom = "off", isTrusted = false, ...components } = settings;
+  const { allow, secureContext, custom = "off", isTrusted = false, clock, lookup } = settings;
   const { timeoutMs, tls } = check;
   const required = <Field extends RequiredField>(field: Field) => requiredField(type, field, check[field]);
-  const common = { timeoutMs, allow, secureContext, verify: check.verify };
+  const common = { timeoutMs, allow, secureContext, verify: check.verify, clock, lookup };
   const address = () => ({ host: required("host"), port: required("port"), tls, ...common });
   const login = () => ({ ...address(), user: required("user"), pass: check.pass, database: nonEmpty(check.database) });
   switch (type) {
     case "tcp":
-      return run(address(), tcpProbe, components);
+      return run(address(), tcpProbe);
     case "http": {
       const { method, headers, body, expect, contains, equals } = check;
       const request = { url: required("url"), method, headers, body, redirects: check.redirects ?? 0 };
       const options = { ...request, expect, contains, equals, showsBody: isTrusted, ...common };
-      return run(options, httpProbe, components);
+      return run(options, httpProbe);
     }
     case "mysql":
-      return run(login(), mysqlProbe, components);
+      return run(login(), mysqlProbe);
     case "pgsql":
-      return run(login(), pgsqlProbe, components);
+      return run(login(), pgsqlProbe);
     case "redis":
-      return run({ ...address(), user: nonEmpty(check.user), pass: nonEmpty(check.pass) }, redisProbe, components);
+      return run({ ...address(), user: nonEmpty(check.user), pass: nonEmpty(check.pass) }, redisProbe);
     case "grpc":
-      return run({ ...address(), service: check.service }, grpcProbe, components);
+      return run({ ...address(), service: check.service }, grpcProbe);
     case "custom":
       return run(
-        { script: required("script"), allowed: isTrusted ? "any" : custom, isTrusted, result: check.result, timeoutMs },
+        {
+          script: required("script"),
+          allowed: isTrusted ? "any" : custom,
+          isTrusted,
+          result: check.result,
+          timeoutMs,
+          clock,
+        },
         customProbe,
-        components,
       );
     default: {
       const unknown: never = type;
@@ -63,12 +69,8 @@ export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, se
   }
 }
 
-function run<O extends ProbeOptions>(
-  options: O,
-  probe: (options: O, components: ProbeComponents) => ReturnType<Probe>,
-  components: ProbeComponents,
-): Probe {
-  return (signal) => probe({ ...options, signal }, components);
+function run<O extends ProbeOptions>(options: O, probe: (options: O) => ReturnType<Probe>): Probe {
+  return (signal) => probe({ ...options, signal });
 }
 
 /** An empty string means no value, as in definitions of the original system. */

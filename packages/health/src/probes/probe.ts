@@ -1,5 +1,6 @@
 import type { SecureContext } from "node:tls";
 import { type Clock, DisterError, LIMITS } from "@dister/types";
+import { checkFields, TIMER_MS_MAX } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import type { AllowAddress, NameLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
@@ -55,20 +56,16 @@ export interface ProbeOptions {
   readonly secureContext?: SecureContext | undefined;
   /** False accepts every certificate. Default: true. */
   readonly verify?: boolean | undefined;
-}
-
-/** Replaceable dependencies of a probe. */
-export interface ProbeComponents {
   /** Measures the timeout and the latency. Default: the clock of the system. */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /** Default: the resolver of the system. For many probes, pass the result of {@link sharedLookup}. */
-  readonly lookup?: NameLookup;
+  readonly lookup?: NameLookup | undefined;
 }
 
 /** Maximum length of `output`. */
 export const OUTPUT_CHARS_MAX = LIMITS.checkOutputCharsMax;
 
-const TIMER_MS_MAX = 2_147_483_647;
+const COMMON_NAMES = ["timeoutMs", "signal", "allow", "secureContext", "verify", "clock", "lookup"];
 
 export type Verdict = "passed" | "warning" | ProbeFailure;
 
@@ -78,20 +75,21 @@ export type Finish = (verdict: Verdict, output: string, status?: number) => void
 /**
  * Runs a probe within its limits. The promise settles within `timeoutMs`, immediately on abort, and never rejects
  * because of the target.
+ * @param ownNames - the options of this kind of probe, besides those of every probe.
  * @param begin - starts the work and returns a function that cleans up, which is called exactly once.
- * @throws DisterError `DISTER_ERR_INVALID` for a `timeoutMs` out of range.
+ * @throws DisterError `DISTER_ERR_INVALID` for an unknown option, or a `timeoutMs` out of range.
  */
-export async function runProbe(
-  options: ProbeOptions,
-  components: ProbeComponents,
+export async function runProbe<Options extends ProbeOptions>(
+  options: Options,
+  ownNames: readonly (keyof Options & string)[],
   begin: (finish: Finish) => () => void,
 ): Promise<ProbeResult> {
-  const { timeoutMs, signal } = options;
+  checkFields("options", options, [...ownNames, ...COMMON_NAMES]);
+  const { timeoutMs, signal, clock = systemClock } = options;
   if (!(timeoutMs >= 1 && timeoutMs <= TIMER_MS_MAX)) {
     const allowed = `milliseconds from 1 to ${TIMER_MS_MAX}`;
     throw new DisterError("DISTER_ERR_INVALID", { field: "timeoutMs", got: String(timeoutMs), allowed });
   }
-  const clock = components.clock ?? systemClock;
   const startMs = clock.nowMs();
   let cleanUp = (): void => {};
   // `Promise.withResolvers` is avoided, because Node.js 20 lacks it.

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { openConnection } from "./connection.ts";
-import type { HostOptions } from "./driver-socket.ts";
-import { type Finish, type ProbeComponents, type ProbeResult, runProbe } from "./probe.ts";
+import { HOST_NAMES, type HostOptions } from "./driver-socket.ts";
+import { type Finish, type ProbeResult, runProbe } from "./probe.ts";
 
 /** The target of {@link redisProbe}. With neither `user` nor `pass`, the probe sends no `AUTH`. */
 export interface RedisProbeOptions extends HostOptions {
@@ -20,8 +20,8 @@ const KNOWN_ERRORS = new Set(
 );
 
 /** Logs in if there is a user or a password, and sends PING: ok if the reply is PONG. */
-export function redisProbe(options: RedisProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return runProbe(options, components, (finish) => {
+export function redisProbe(options: RedisProbeOptions): Promise<ProbeResult> {
+  return runProbe(options, [...HOST_NAMES, "user", "pass"], (finish) => {
     const { user, pass } = options;
     const credentials = user === undefined ? [pass ?? []].flat() : [user, pass ?? ""];
     const login = credentials.length === 0 ? [] : [command("AUTH", ...credentials)];
@@ -30,7 +30,7 @@ export function redisProbe(options: RedisProbeOptions, components: ProbeComponen
       readReplies(stream, expected, finish);
       stream.write([...login, command("PING")].join(""));
     };
-    return openConnection(options, components, finish, { onOpen });
+    return openConnection(options, finish, { onOpen });
   });
 }
 

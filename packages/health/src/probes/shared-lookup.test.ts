@@ -6,12 +6,15 @@ function slow() {
   const clock = new ManualClock();
   const queries: string[] = [];
   const answers: PromiseWithResolvers<{ address: string; family: number }[]>[] = [];
-  const lookup = sharedLookup((name) => {
-    queries.push(name);
-    const answer = Promise.withResolvers<{ address: string; family: number }[]>();
-    answers.push(answer);
-    return answer.promise;
-  }, clock);
+  const lookup = sharedLookup({
+    clock,
+    lookup: (name) => {
+      queries.push(name);
+      const answer = Promise.withResolvers<{ address: string; family: number }[]>();
+      answers.push(answer);
+      return answer.promise;
+    },
+  });
   /** Fails the query with this number after some time. */
   const fail = async (at: number, afterMs: number, failed: Promise<unknown>): Promise<void> => {
     clock.advance(afterMs);

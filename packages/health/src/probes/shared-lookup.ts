@@ -1,6 +1,15 @@
 import type { Clock } from "@dister/types";
+import { checkFields } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { type NameLookup, systemLookup } from "./address-guard.ts";
+
+/** The options of {@link sharedLookup}. */
+export interface SharedLookupOptions {
+  /** Default: the resolver of the system. */
+  readonly lookup?: NameLookup;
+  /** Measures whether a lookup has timed out. Default: the clock of the system. */
+  readonly clock?: Pick<Clock, "nowMs">;
+}
 
 /** A lookup that takes longer than this to fail counts as timed out. A name that does not exist is reported faster. */
 const TIMEOUT_MS = 1_000;
@@ -12,7 +21,9 @@ const TIMEOUT_MS = 1_000;
  * lookups of one name share the result, and names that timed out the last time are resolved one after the other, which
  * leaves capacity for the others.
  */
-export function sharedLookup(lookup: NameLookup = systemLookup, clock: Pick<Clock, "nowMs"> = systemClock): NameLookup {
+export function sharedLookup(options: SharedLookupOptions = {}): NameLookup {
+  checkFields("options", options, ["lookup", "clock"]);
+  const { lookup = systemLookup, clock = systemClock } = options;
   const pending = new Map<string, ReturnType<NameLookup>>();
   const timedOut = new Set<string>();
   let lastTimedOut: Promise<unknown> = Promise.resolve();

@@ -1,6 +1,6 @@
 import { openConnection } from "./connection.ts";
-import type { HostOptions } from "./driver-socket.ts";
-import { type ProbeComponents, type ProbeResult, runProbe } from "./probe.ts";
+import { HOST_NAMES, type HostOptions } from "./driver-socket.ts";
+import { type ProbeResult, runProbe } from "./probe.ts";
 
 /** The target of {@link tcpProbe}. With `tls`, the handshake must succeed too. */
 export type TcpProbeOptions = HostOptions;
@@ -12,8 +12,8 @@ export type TcpProbeOptions = HostOptions;
  * const { ok, failure, latencyMs } = await tcpProbe({ host: "127.0.0.1", port: 5432, timeoutMs: 2_000 });
  * ```
  */
-export function tcpProbe(options: TcpProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return runProbe(options, components, (finish) =>
-    openConnection(options, components, finish, { onOpen: () => finish("passed", "connected") }),
+export function tcpProbe(options: TcpProbeOptions): Promise<ProbeResult> {
+  return runProbe(options, HOST_NAMES, (finish) =>
+    openConnection(options, finish, { onOpen: () => finish("passed", "connected") }),
   );
 }

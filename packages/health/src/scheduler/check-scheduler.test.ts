@@ -199,21 +199,20 @@ describe("decisions", () => {
     const clock = new ManualClock();
     const errors: string[] = [];
     const checked: string[] = [];
-    const scheduler = new CheckScheduler(
-      {
-        clock,
-        rng: new SeededRng(1),
-        logger: { ...NO_LOGGER, error: (message) => errors.push(message) },
-        prober: async ({ key }) => {
-          checked.push(key);
-          return up;
-        },
-        onChange: () => {
-          throw new Error("no");
-        },
+    const scheduler = new CheckScheduler({
+      clock,
+      rng: new SeededRng(1),
+      logger: { ...NO_LOGGER, error: (message) => errors.push(message) },
+      prober: async ({ key }) => {
+        checked.push(key);
+        return up;
       },
-      { startSpreadMs: 0, checksAtOnceMax: 1 },
-    );
+      onChange: () => {
+        throw new Error("no");
+      },
+      startSpreadMs: 0,
+      checksAtOnceMax: 1,
+    });
     scheduler.update([targetOf("a", { status: dead }), targetOf("b", { status: dead })]);
     clock.advance(0);
     await settled();
@@ -338,19 +337,17 @@ describe("stop", () => {
   test("a listener can stop the scheduler during a decision", async () => {
     const clock = new ManualClock();
     const reported: string[] = [];
-    const scheduler: CheckScheduler = new CheckScheduler(
-      {
-        clock,
-        rng: new SeededRng(1),
-        logger: NO_LOGGER,
-        prober: async () => up,
-        onChange: ({ key }) => {
-          reported.push(key);
-          scheduler.stop();
-        },
+    const scheduler: CheckScheduler = new CheckScheduler({
+      clock,
+      rng: new SeededRng(1),
+      logger: NO_LOGGER,
+      prober: async () => up,
+      onChange: ({ key }) => {
+        reported.push(key);
+        scheduler.stop();
       },
-      { startSpreadMs: 0 },
-    );
+      startSpreadMs: 0,
+    });
     scheduler.update(["a", "b", "c"].map((key) => targetOf(key, { status: dead })));
     clock.advance(0);
     await settled();

@@ -1,4 +1,6 @@
 import { type Clock, DisterError, LIMITS, type Logger, type Rng, STATUS, type Status, type Timer } from "@dister/types";
+import { accepts, CONTRACT_CHECKS, checkFunction, guardedLogger } from "@dister/types/internal/arguments";
+import { systemClock, systemRng } from "@dister/types/system";
 import type { ProbeResult } from "../probes/probe.ts";
 import { CheckQueue, type QueuedCheck } from "./check-queue.ts";
 import {
@@ -11,7 +13,7 @@ import {
 } from "./check-target.ts";
 import { LatencyAverage } from "./latency-average.ts";
 import { RiseFall } from "./rise-fall.ts";
-import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-options.ts";
+import { type CheckSchedule, schedulerOptions } from "./scheduler-options.ts";
 
 /**
  * Runs one check of a target.
@@ -23,14 +25,14 @@ import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-option
  */
 export type Prober<T extends CheckTarget = CheckTarget> = (target: T, signal: AbortSignal) => Promise<ProbeResult>;
 
-/** What a {@link CheckScheduler} needs to run checks, and the callbacks that get their results. */
-export interface CheckSchedulerComponents<T extends CheckTarget> {
-  /** For example `systemClock` of `@dister/types/system`. */
-  readonly clock: Clock;
-  /** Spreads the checks over time; for example `systemRng` of `@dister/types/system`. */
-  readonly rng: Pick<Rng, "next">;
-  /** Receives the rejections of `prober`; for example `console`. */
-  readonly logger: Logger;
+/** The options of a {@link CheckScheduler}. Only `prober` is required. */
+export interface CheckSchedulerOptions<T extends CheckTarget> extends CheckSchedule {
+  /** Default: the clock of the system. */
+  readonly clock?: Clock;
+  /** Spreads the checks over time. Default: the random numbers of the system. */
+  readonly rng?: Pick<Rng, "next">;
+  /** Receives the rejections of `prober`. Default: warnings and errors go to standard error. */
+  readonly logger?: Logger;
   /** Gets each target as it was given to `update`, with any fields of your own. */
   readonly prober: Prober<T>;
   /**
@@ -46,6 +48,27 @@ export interface CheckSchedulerComponents<T extends CheckTarget> {
   /** Called for each check that starts late, because the machine is too slow or too few checks may run at once. Must not throw. */
   readonly onLate?: (late: LateCheck) => void;
 }
+
+const { optional } = accepts;
+const callback = optional(checkFunction);
+/** `schedulerOptions` checks the ranges. */
+const number = optional(accepts.number(Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY));
+
+const checkOptions = accepts.fields<CheckSchedulerOptions<CheckTarget>>({
+  prober: checkFunction,
+  onChange: callback,
+  onState: callback,
+  onLate: callback,
+  checksAtOnceMax: number,
+  checksOpenMax: number,
+  startSpreadMs: number,
+  jitter: number,
+  dampingMs: number,
+  lateFrom: number,
+  clock: optional(accepts.methods("nowMs", "setTimer")),
+  rng: optional(accepts.methods("next")),
+  logger: optional(CONTRACT_CHECKS.logger),
+});
 
 /** A target and the results of its checks. */
 interface Check<T> {
@@ -98,9 +121,6 @@ interface Run {
  * @example
  * ```js
  * const scheduler = new CheckScheduler({
- *   clock: systemClock,
- *   rng: systemRng,
- *   logger: console,
  *   prober: ({ key, timeoutMs }, signal) => httpProbe({ url: key, timeoutMs, signal }),
  *   onState: (key) => console.log(key, scheduler.report(key).state),
  * });
@@ -109,8 +129,8 @@ interface Run {
  * ```
  */
 export class CheckScheduler<T extends CheckTarget = CheckTarget> {
-  readonly #components: CheckSchedulerComponents<T>;
-  readonly #options: Required<CheckSchedulerOptions>;
+  readonly #options: CheckSchedulerOptions<T> &
+    Required<CheckSchedule & Pick<CheckSchedulerOptions<T>, "clock" | "rng" | "logger">>;
   readonly #checks = new Map<string, Check<T>>();
   /**
    * The checks that are due, but wait because too many others are running. Checks that start a process have their own queue and
@@ -123,9 +143,10 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   #stopped = false;
 
   /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-  constructor(components: CheckSchedulerComponents<T>, options: CheckSchedulerOptions = {}) {
-    this.#components = components;
-    this.#options = schedulerOptions(options);
+  constructor(options: CheckSchedulerOptions<T>) {
+    checkOptions("options", options);
+    const { clock = systemClock, rng = systemRng } = options;
+    this.#options = { ...options, ...schedulerOptions(options), clock, rng, logger: guardedLogger(options.logger) };
     const { checksAtOnceMax: slotsMax, checksOpenMax: openMax } = this.#options;
     this.#queues = {
       sockets: new CheckQueue({ slotsMax, openMax }),
@@ -200,7 +221,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   }
 
   #add(target: T): void {
-    const { clock, rng } = this.#components;
+    const { clock, rng } = this.#options;
     const delayMs = rng.next() * Math.min(target.intervalMs, this.#options.startSpreadMs);
     const dueMs = clock.nowMs() + delayMs;
     const check: Check<T> = {
@@ -236,7 +257,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   }
 
   #tick(check: Check<T>): void {
-    const { clock, rng } = this.#components;
+    const { clock, rng } = this.#options;
     const { key, intervalMs, jitter = this.#options.jitter } = check.target;
     const { plannedMs } = check;
     // Based on the time when the check was due, so that the interval does not drift. Checks missed during a pause are
@@ -276,7 +297,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   }
 
   #start(check: Check<T>, slot: QueuedCheck): void {
-    const { clock, prober, logger } = this.#components;
+    const { clock, prober, logger } = this.#options;
     const { target } = check;
     this.#recordLateness(check);
     const controller = new AbortController();
@@ -313,7 +334,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   }
 
   #recordLateness({ target: { key, intervalMs }, waitingSinceMs }: Check<T>): void {
-    const { clock, logger, onLate } = this.#components;
+    const { clock, logger, onLate } = this.#options;
     const lateMs = clock.nowMs() - waitingSinceMs;
     this.#lateness.checks += 1;
     this.#lateness.worstMs = Math.max(this.#lateness.worstMs, lateMs);
@@ -337,7 +358,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
 
   #observe(check: Check<T>, result: CheckResult): void {
     const { ok, output, latencyMs, warning = false } = result;
-    const { logger } = this.#components;
+    const { logger } = this.#options;
     const { key } = check.target;
     check.checks += 1;
     check.last = result;
@@ -350,7 +371,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     if (changed !== undefined) logger.debug("check status changed", { key, status: changed, output });
     try {
       const isNew = stateOf(check) !== before.state || causeOf(check) !== before.cause;
-      if (isNew || check.checks === 1) this.#components.onState?.(key);
+      if (isNew || check.checks === 1) this.#options.onState?.(key);
       this.#reportChange(check, output);
     } catch (error) {
       logger.error("listener for check results failed", { key, error });
@@ -358,7 +379,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   }
 
   #reportChange(check: Check<T>, output: string): void {
-    const { onChange } = this.#components;
+    const { onChange } = this.#options;
     const { status } = check.riseFall;
     if (onChange === undefined || status === null) return;
     const { key, definedIndex, status: current } = check.target;
@@ -370,7 +391,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
    * Reporting the same status again is always allowed.
    */
   #isDamped(check: Check<T>, status: Status): boolean {
-    const nowMs = this.#components.clock.nowMs();
+    const nowMs = this.#options.clock.nowMs();
     if (check.reported?.status === status) return false;
     if (check.reported !== undefined && nowMs - check.reported.atMs < this.#options.dampingMs) return true;
     check.reported = { status, atMs: nowMs };

@@ -1,4 +1,5 @@
 import { DisterError, STATUS, type Status } from "@dister/types";
+import { checkFields } from "@dister/types/internal/arguments";
 
 /** Number of consecutive results that change a status. */
 export interface RiseFallOptions {
@@ -29,6 +30,7 @@ export class RiseFall {
 
   /** @throws DisterError `DISTER_ERR_INVALID` if `rise` or `fall` is not a whole number from 1. */
   constructor(options: RiseFallOptions) {
+    checkFields("options", options, ["rise", "fall", "initial"]);
     this.#rise = countOf("rise", options.rise);
     this.#fall = countOf("fall", options.fall);
     this.#status = options.initial;

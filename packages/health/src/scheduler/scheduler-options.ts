@@ -1,7 +1,7 @@
 import { DisterError, LIMITS } from "@dister/types";
 
-/** Options of a check scheduler. */
-export interface CheckSchedulerOptions {
+/** The options of a check scheduler that say when checks run, and how many at once. */
+export interface CheckSchedule {
   /**
    * The most checks that run at once, 1 or more, default `LIMITS.checksAtOnceMax`. Further checks wait in the order in which they
    * became due, so a limit that is too low makes checks late. A slow check stops counting towards this limit after
@@ -33,10 +33,10 @@ export interface CheckSchedulerOptions {
 }
 
 /**
- * Validates the options of a check scheduler, and fills in the defaults.
+ * Validates the schedule among the options, and fills in the defaults.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  */
-export function schedulerOptions(options: CheckSchedulerOptions): Required<CheckSchedulerOptions> {
+export function schedulerOptions(options: CheckSchedule): Required<CheckSchedule> {
   const { checksAtOnceMax = LIMITS.checksAtOnceMax, checksOpenMax = LIMITS.checksOpenMax } = options;
   const { startSpreadMs = 5_000, jitter = 0, dampingMs = 0, lateFrom = 0.2 } = options;
   for (const [name, value] of Object.entries({ checksAtOnceMax, checksOpenMax })) {

@@ -22,6 +22,7 @@ import { type BackgroundFiles, DisterError, type FileHandle, type FilePart, type
 import {
   checkArray,
   checkBytes,
+  checkFields,
   checkFunction,
   checkInteger,
   checkOneOf,
@@ -72,11 +73,13 @@ export class NodeFileSystem implements FileSystem {
   readonly #takeLock: (path: string) => () => void;
 
   /**
-   * @param lock - locks a file and returns the function that unlocks it. The default identifies the owner by process id, so it
+   * @param options.lock - locks a file and returns the function that unlocks it. The default identifies the owner by process id, so it
    *   does not work between containers.
    */
-  constructor(lock: (path: string) => () => void = takeLock) {
-    checkFunction("lock", lock);
+  constructor(options: { readonly lock?: (path: string) => () => void } = {}) {
+    checkFields("options", options, ["lock"]);
+    const { lock = takeLock } = options;
+    checkFunction("options.lock", lock);
     this.#takeLock = lock;
   }
 

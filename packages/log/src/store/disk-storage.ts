@@ -16,15 +16,15 @@ import { openLog } from "./open-log.ts";
  * const replica = await startReplica({ address, network, stateMachine, storage: diskStorage("/var/lib/queue") });
  * ```
  */
-export function diskStorage(directory: string, tuning: Partial<LogTuning> = {}): ReplicaStorage {
+export function diskStorage(directory: string, options: Partial<LogTuning> = {}): ReplicaStorage {
   checkString("directory", directory);
-  checkFields("tuning", tuning, Object.keys(LOG_DEFAULTS));
-  const options = tuningOf(tuning);
+  checkFields("options", options, Object.keys(LOG_DEFAULTS));
+  const tuning = tuningOf(options);
   const fileSystem = new NodeFileSystem();
   return {
     fileSystem,
     directory: resolve(directory),
-    openLog: (place, logger) => openLog({ components: { fileSystem, logger }, options: { ...options, ...place } }),
+    openLog: (place, logger) => openLog({ ...tuning, ...place, fileSystem, logger }),
     watch: (paths, onLost) => FileWatch.start(paths, { clock: systemClock, onLost, version: () => 0 }),
   };
 }

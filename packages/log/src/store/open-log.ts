@@ -16,15 +16,7 @@ import type { LogIdentity } from "../format/file-header.ts";
 import { recoverLog } from "../recovery/recovery.ts";
 import { DiskLog } from "./disk-log.ts";
 
-/** The environment of a log. */
-export interface LogComponents {
-  /** Default: the local disk. */
-  readonly fileSystem?: FileSystem;
-  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
-  readonly logger?: Logger;
-}
-
-/** Directory, owner, and tuning of a log. */
+/** The options of {@link openLog}. Only `directory` is required. */
 export interface LogOptions extends Partial<LogTuning> {
   /** Directory for this log only; created if it is missing. */
   readonly directory: string;
@@ -33,6 +25,10 @@ export interface LogOptions extends Partial<LogTuning> {
    * match, and so must the cluster id, unless either side has none yet. Default: the same owner for every log.
    */
   readonly identity?: LogIdentity;
+  /** Default: the local disk. */
+  readonly fileSystem?: FileSystem;
+  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
+  readonly logger?: Logger;
 }
 
 const NO_IDENTITY: LogIdentity = Object.freeze({ group: "", nodeId: "0000000000000000", clusterId: "" });
@@ -49,14 +45,13 @@ const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove"
  * @see docs/formats/log-file.md
  * @example
  * ```js
- * await using log = await openLog({ options: { directory: "orders-log" } });
+ * await using log = await openLog({ directory: "orders-log" });
  * await log.append({ entries: [{ index: log.lastIndex() + 1, payload: Buffer.from("tea") }] });
  * for (const { index, payload } of log.read(log.firstIndex())) console.log(index, payload.toString());
  * ```
  */
-export async function openLog(given: { components?: LogComponents; options: LogOptions }): Promise<DiskLog> {
-  checkFields("the argument of openLog", given, ["components", "options"]);
-  const context = contextOf(given.options, given.components);
+export async function openLog(options: LogOptions): Promise<DiskLog> {
+  const context = contextOf(options);
   context.fileSystem.makeDirectory(context.directory);
   const unlock = context.fileSystem.lock(join(context.directory, "lock"));
   try {
@@ -80,16 +75,14 @@ async function restoreHardState(log: DiskLog): Promise<void> {
   }
 }
 
-/** Checks the arguments of {@link openLog}, and adds the defaults. */
-function contextOf(options: LogOptions, components: LogComponents = {}): LogContext {
-  checkObject("components", components);
-  const { fileSystem = new NodeFileSystem() } = components;
-  checkMethods("components.fileSystem", fileSystem, FILE_SYSTEM_METHODS);
-  if (components.logger !== undefined) checkMethods("components.logger", components.logger, ["info", "warn", "error"]);
-  const logger = guardedLogger(components.logger);
-  checkFields("options", options, ["directory", "identity", ...Object.keys(LOG_DEFAULTS)]);
-  const { directory, identity = NO_IDENTITY } = options;
+/** Checks the options of {@link openLog}, and adds the defaults. */
+function contextOf(options: LogOptions): LogContext {
+  checkFields("options", options, ["directory", "identity", "fileSystem", "logger", ...Object.keys(LOG_DEFAULTS)]);
+  const { directory, identity = NO_IDENTITY, fileSystem = new NodeFileSystem() } = options;
   checkString("options.directory", directory);
+  checkMethods("options.fileSystem", fileSystem, FILE_SYSTEM_METHODS);
+  if (options.logger !== undefined) checkMethods("options.logger", options.logger, ["info", "warn", "error"]);
+  const logger = guardedLogger(options.logger);
   return { fileSystem, logger, directory, identity: checkedIdentity(identity), tuning: tuningOf(options) };
 }
 

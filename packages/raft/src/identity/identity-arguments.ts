@@ -25,7 +25,7 @@ export const checkKnownCluster = accepts.having({
   addresses: accepts.arrayOf(accepts.having({ host: accepts.string(0), raftPort: checkPort })),
 });
 
-export const checkOpenParts = accepts.fields({
+export const checkOpenOptions = accepts.fields({
   fileSystem: CONTRACT_CHECKS.fileSystem,
   rng: optional(CONTRACT_CHECKS.rng),
   directory: checkString,

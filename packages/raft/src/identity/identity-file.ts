@@ -15,7 +15,7 @@ import { assertFormat, drawHexId, isHexId, NO_MEMBERSHIP } from "@dister/types/i
 import { CONTRACT_CHECKS, checkFunction, checkHexId, checkString } from "@dister/types/internal/arguments";
 import { systemRng } from "@dister/types/system";
 import { TaskQueue } from "../task-queue.ts";
-import { checkKnownCluster, checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
+import { checkKnownCluster, checkMakeParts, checkOpenOptions, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
 export interface BootstrapProposal {
@@ -101,9 +101,9 @@ export class IdentityFile {
    * @throws DisterError `DISTER_ERR_IDENTITY` if the directory belongs to another group or the file is not readable;
    *   `DISTER_ERR_OLDER` or `DISTER_ERR_NEWER` if it has the format of another release.
    */
-  static open(parts: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string }): IdentityFile {
-    checkOpenParts("parts", parts);
-    const { fileSystem, directory, group, rng = systemRng } = parts;
+  static open(options: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string }): IdentityFile {
+    checkOpenOptions("options", options);
+    const { fileSystem, directory, group, rng = systemRng } = options;
     fileSystem.makeDirectory(directory);
     const path = `${directory}/identity.json`;
     if (fileSystem.exists(path)) {

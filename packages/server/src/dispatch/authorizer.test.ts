@@ -8,7 +8,7 @@ import { newToken, ROOT_TOKEN } from "./token-secret.ts";
 
 /** An authorizer on a real state machine that has a root token. */
 async function secured() {
-  const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const state = await openStore({ path: ":memory:", logger: NO_LOGGER });
   onTestFinished(() => state.close());
   const write = (command: Command) => {
     const index = state.applied().index + 1;

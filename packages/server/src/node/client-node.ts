@@ -31,8 +31,8 @@ import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
 import { HttpApi } from "../transport/http-api.ts";
-import { checkObserved, clientArguments, type GivenComponents, type GivenOptions } from "./node-arguments.ts";
-import type { ClientComponents } from "./node-components.ts";
+import { checkObserved, clientArguments } from "./node-arguments.ts";
+import type { ClientComponents, ClientSettings } from "./node-components.ts";
 import type { ClientNodeOptions } from "./node-options.ts";
 
 /**
@@ -90,8 +90,8 @@ export class ClientNode {
    * Prepares the node, but opens no port before `start`. The role of `self` must be `ROLE.client`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(givenComponents: GivenComponents<ClientComponents>, givenOptions: GivenOptions<ClientNodeOptions>) {
-    const { components, options } = clientArguments(givenComponents, givenOptions);
+  constructor(given: ClientNodeOptions) {
+    const { components, options } = clientArguments(given);
     const { self, identity, clock, scheduler, network, rng, logger, transport } = components;
     this.#components = components;
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
@@ -174,7 +174,7 @@ export class ClientNode {
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
   }
 
-  #makeDiscovery(peers: Peers, options: ClientNodeOptions): Discovery {
+  #makeDiscovery(peers: Peers, options: ClientSettings): Discovery {
     const { self, identity, network, clock, logger } = this.#components;
     const hasCluster = (): boolean => this.servers.length > 0 && !this.#servers.isLost;
     const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
@@ -342,7 +342,7 @@ interface ClientCacheParts {
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
   { servers, metrics, problems, directory, agent, catalog }: ClientCacheParts,
-  { cacheBytes: bytesMax, api, smallMachinesMax }: ClientNodeOptions,
+  { cacheBytes: bytesMax, api, smallMachinesMax }: ClientSettings,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
     servers,
@@ -393,7 +393,7 @@ interface ClientAgentParts {
 function clientAgent(
   { self, identity, network, clock, rng, logger }: ClientComponents,
   { servers, forwarder, reads, control, write, heartbeat }: ClientAgentParts,
-  options: ClientNodeOptions,
+  options: ClientSettings,
 ): { agent: Agent; relay: AdapterRelay } {
   const isUnencrypted = options.isUnencrypted === true;
   const credentials = () => agent.credentials();

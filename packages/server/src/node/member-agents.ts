@@ -13,8 +13,7 @@ import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
 import type { Reads } from "../gateway/reads.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
-import type { NodeComponents } from "./node-components.ts";
-import type { NodeOptions } from "./node-options.ts";
+import type { MemberSettings, NodeComponents } from "./node-components.ts";
 
 /** The shortest time between two heartbeats of a member's own agent, in milliseconds. */
 const HEARTBEAT_GAP_MS = 50;
@@ -50,7 +49,7 @@ export class MemberAgents {
   readonly #self: NodeComponents["self"];
   readonly #stopped = new AbortController();
 
-  constructor(components: NodeComponents, parts: MemberParts, options: NodeOptions) {
+  constructor(components: NodeComponents, parts: MemberParts, options: MemberSettings) {
     const { self, state, host, identity, network, clock, rng, logger } = components;
     this.#member = parts.member;
     this.#self = self;

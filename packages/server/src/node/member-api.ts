@@ -48,8 +48,7 @@ import { ForwardedRequests } from "../transport/forwarded.ts";
 import { HttpApi } from "../transport/http-api.ts";
 import { MemberAgents } from "./member-agents.ts";
 import { MemberBackend } from "./member-backend.ts";
-import type { NodeComponents } from "./node-components.ts";
-import type { NodeOptions } from "./node-options.ts";
+import type { MemberSettings, NodeComponents } from "./node-components.ts";
 
 /** The parts of a member that exist without its API. */
 export interface ClusterParts {
@@ -74,7 +73,7 @@ export interface ClusterParts {
 export type MemberApi = ReturnType<typeof memberApi>;
 
 /** Assembles the API of a member: the handlers of all features, the dispatcher, and the transports that feed it. */
-export function memberApi(components: NodeComponents, cluster: ClusterParts, options: NodeOptions) {
+export function memberApi(components: NodeComponents, cluster: ClusterParts, options: MemberSettings) {
   const { self, identity, log, state, transport, host, network, scheduler, clock, rng, logger } = components;
   const { member, peers, metrics, accounts } = cluster;
 
@@ -180,7 +179,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
 function memberControl(
   { identity, log, state, clock, applicationRules }: NodeComponents,
   { member, reads, recentAudit }: { member: MemberState; reads: Reads; recentAudit: RecentAudit },
-  { api }: NodeOptions,
+  { api }: MemberSettings,
 ): AccessControl {
   const unappliedRules = new UnappliedRules({ log, state });
   const hasUnapplied = (): boolean => log.lastIndex() > state.applied().index;

@@ -45,9 +45,9 @@ import { checkCommand } from "./command-check.ts";
 import type { MemberAgents } from "./member-agents.ts";
 import { type MemberApi, memberApi } from "./member-api.ts";
 import { memberProblemCollector } from "./member-problems.ts";
-import { checkObserved, type GivenComponents, type GivenOptions, memberArguments } from "./node-arguments.ts";
-import type { NodeComponents } from "./node-components.ts";
-import type { NodeOptions } from "./node-options.ts";
+import { checkObserved, memberArguments } from "./node-arguments.ts";
+import type { MemberSettings, NodeComponents } from "./node-components.ts";
+import type { MemberNodeOptions } from "./node-options.ts";
 
 /** The components that a member has once it belongs to a cluster. */
 interface MemberServices {
@@ -70,9 +70,8 @@ interface MemberServices {
  * (`#member.current` is set), or *stopping*. Raft is started at most once, and never after {@link stop}.
  * @example
  * ```js
- * // The README of this package shows how to open the components.
- * const components = { identity, self, log, state, transport: peers, rpc: peers };
- * const node = new MemberNode(components, { minNode: 1, onFatal: console.error });
+ * // The README of this package shows how to open the parts.
+ * const node = new MemberNode({ log, store, identity, self, transport: peers, rpc: peers, minNode: 1, onFatal: console.error });
  * const url = await node.start();
  * ```
  */
@@ -86,7 +85,7 @@ export class MemberNode {
    * @internal
    */
   readonly accounts: Accounts;
-  readonly #options: NodeOptions;
+  readonly #options: MemberSettings;
   readonly #peers: Peers;
   readonly #directory: PeerDirectory;
   readonly #duplicates: DuplicateIdentityCheck;
@@ -113,8 +112,8 @@ export class MemberNode {
    * Prepares the node, but opens no port before `start`. The caller closes the components after `stop`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(givenComponents: GivenComponents<NodeComponents>, givenOptions: GivenOptions<NodeOptions>) {
-    const { components, options } = memberArguments(givenComponents, givenOptions);
+  constructor(given: MemberNodeOptions) {
+    const { components, options } = memberArguments(given);
     raftOptions(options.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.
     const { self, state, clock, transport, identity, network, rng, logger } = components;
     const member = this.#member;

@@ -12,8 +12,7 @@ import {
 } from "../features/problems/node-problems.ts";
 import { ProblemCollector } from "../features/problems/problem-collector.ts";
 import type { ClusterParts, MemberApi } from "./member-api.ts";
-import type { NodeComponents } from "./node-components.ts";
-import type { NodeOptions } from "./node-options.ts";
+import type { MemberSettings, NodeComponents } from "./node-components.ts";
 
 interface ProblemSources extends Pick<ClusterParts, "member" | "peers" | "discovery" | "otherClusters"> {
   readonly members: () => readonly Member[];
@@ -25,7 +24,7 @@ interface ProblemSources extends Pick<ClusterParts, "member" | "peers" | "discov
 export function memberProblemCollector(
   { self, state, transport, host, clock }: NodeComponents,
   { member, peers, discovery, otherClusters, members, api }: ProblemSources,
-  options: NodeOptions,
+  options: MemberSettings,
 ): ProblemCollector {
   const own = (): Finding[] => {
     // An invited node adds every server that it has ever known to its peers.

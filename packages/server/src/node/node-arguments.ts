@@ -2,7 +2,7 @@
 // `DISTER_ERR_INVALID`. A client node loads this file, so it must not import Raft or the state machine.
 
 import { TurnScheduler } from "@dister/model/scheduling";
-import { NO_LOGGER, type ObservedAddress, type Optional, ROLE } from "@dister/types";
+import { NO_LOGGER, type ObservedAddress, ROLE } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
 import {
   accepts,
@@ -33,21 +33,8 @@ import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
 import type { ApiOptions } from "../transport/http-api.ts";
 import { machineNetwork } from "./machine-network.ts";
-import type { ClientComponents, NodeComponents } from "./node-components.ts";
-import type { ClientNodeOptions, NodeOptions } from "./node-options.ts";
-
-type DefaultComponent = "clock" | "scheduler" | "rng" | "logger" | "network";
-
-/** Components as a caller passes them. The clock, the random numbers, and the network default to those of the system, and the log to none. */
-export type GivenComponents<All extends ClientComponents> = Omit<All, DefaultComponent> &
-  Optional<Pick<All, DefaultComponent>>;
-
-/** Options as a caller passes them. By default, there are no `peers`, and the API listens on 127.0.0.1:4168. */
-export type GivenOptions<All extends NodeOptions | ClientNodeOptions> = Omit<All, "peers" | "api" | "cacheBytes"> &
-  Optional<Pick<All, "peers" | ("cacheBytes" & keyof All)>> & {
-    /** The HTTP API. By default, it listens on 127.0.0.1:4168. */
-    readonly api?: Optional<ApiOptions>;
-  };
+import type { ClientComponents, ClientSettings, MemberSettings, NodeComponents } from "./node-components.ts";
+import type { ClientNodeOptions, MemberNodeOptions, NodeOptions } from "./node-options.ts";
 
 const { optional } = accepts;
 const flag = optional(checkBoolean);
@@ -56,7 +43,7 @@ const amount = optional(accepts.number(0, Number.POSITIVE_INFINITY));
 const duration = optional(accepts.number(0, TIMER_MS_MAX));
 const strings = accepts.arrayOf(checkString);
 
-const CLIENT_COMPONENTS = {
+const SHARED_OPTIONS = {
   identity: checkIdentityFile,
   self: accepts.methods("info", "attach", "setPorts"),
   transport: CONTRACT_CHECKS.transport,
@@ -69,19 +56,6 @@ const CLIENT_COMPONENTS = {
   host: optional(accepts.methods("disk", "connections")),
   defer: callback,
   createApi: callback,
-};
-
-const checkClientComponents = accepts.fields<ClientComponents>(CLIENT_COMPONENTS);
-
-const checkMemberComponents = accepts.fields<NodeComponents>({
-  ...CLIENT_COMPONENTS,
-  log: CONTRACT_CHECKS.log,
-  state: accepts.methods("applied", "apply", "checkpoint", "services", "onChange"),
-  applicationRules: optional(accepts.methods("impliedRules", "grantedNames", "confinedRights")),
-  serviceMetrics: optional(accepts.arrayOf(accepts.methods("samples"))),
-});
-
-const SHARED_OPTIONS = {
   peers: optional(accepts.arrayOf(accepts.fields<HelloAddress>({ host: checkString, raftPort: checkPort }))),
   scan: flag,
   api: optional(
@@ -135,8 +109,12 @@ const checkClientOptions = accepts.fields<ClientNodeOptions>({
   isUnencrypted: flag,
 });
 
-const checkMemberOptions = accepts.fields<NodeOptions>({
+const checkMemberOptions = accepts.fields<MemberNodeOptions>({
+  log: CONTRACT_CHECKS.log,
+  store: accepts.methods("applied", "apply", "checkpoint", "services", "onChange"),
   ...SHARED_OPTIONS,
+  applicationRules: optional(accepts.methods("impliedRules", "grantedNames", "confinedRights")),
+  serviceMetrics: optional(accepts.arrayOf(accepts.methods("samples"))),
   minNode: optional(accepts.integer(1)),
   isInvited: flag,
   // `MemberNode` lets `raftOptions` check the fields.
@@ -153,28 +131,21 @@ const checkObservedAddress = optional(
   accepts.fields<ObservedAddress>({ host: accepts.string(0), named: checkBoolean }),
 );
 
-export function memberArguments(
-  components: GivenComponents<NodeComponents>,
-  options: GivenOptions<NodeOptions>,
-): { components: NodeComponents; options: NodeOptions } {
-  checkMemberComponents("components", components);
-  checkMemberOptions("options", options);
-  const { role } = components.self;
-  if (role === ROLE.client) throw invalidArgument("components.self.role", role, "ROLE.server or ROLE.monitor");
-  const gateway = withDefaults({}, options.gateway);
-  return { components: completeComponents(components), options: { ...options, ...sharedOptions(options), gateway } };
+export function memberArguments(given: MemberNodeOptions): { components: NodeComponents; options: MemberSettings } {
+  checkMemberOptions("options", given);
+  const { self, log, store, applicationRules, serviceMetrics } = given;
+  if (self.role === ROLE.client) throw invalidArgument("options.self.role", self.role, "ROLE.server or ROLE.monitor");
+  return {
+    components: { ...sharedComponents(given), log, state: store, applicationRules, serviceMetrics },
+    options: { ...given, ...sharedOptions(given), gateway: withDefaults({}, given.gateway) },
+  };
 }
 
-export function clientArguments(
-  components: GivenComponents<ClientComponents>,
-  options: GivenOptions<ClientNodeOptions>,
-): { components: ClientComponents; options: ClientNodeOptions } {
-  checkClientComponents("components", components);
-  checkClientOptions("options", options);
-  const { role } = components.self;
-  if (role !== ROLE.client) throw invalidArgument("components.self.role", role, "ROLE.client");
-  const { cacheBytes = CONFIG_DEFAULTS.Cache.bytes } = options;
-  return { components: completeComponents(components), options: { ...options, ...sharedOptions(options), cacheBytes } };
+export function clientArguments(given: ClientNodeOptions): { components: ClientComponents; options: ClientSettings } {
+  checkClientOptions("options", given);
+  const { self, cacheBytes = CONFIG_DEFAULTS.Cache.bytes } = given;
+  if (self.role !== ROLE.client) throw invalidArgument("options.self.role", self.role, "ROLE.client");
+  return { components: sharedComponents(given), options: { ...given, ...sharedOptions(given), cacheBytes } };
 }
 
 /** Checks the arguments of `observe`. */
@@ -188,13 +159,19 @@ function checkNetwork(field: string, value: unknown): void {
   checkArray(`result of ${field}.interfaces`, (value as HostNetwork).interfaces());
 }
 
-function completeComponents<Given extends GivenComponents<ClientComponents>>(given: Given) {
-  const { clock = systemClock, scheduler = new TurnScheduler(clock) } = given;
+function sharedComponents(given: NodeOptions): ClientComponents {
+  const { identity, self, transport, rpc, host, defer, createApi } = given;
+  const {
+    clock = systemClock,
+    scheduler = new TurnScheduler(clock),
+    rng = systemRng,
+    network = machineNetwork,
+  } = given;
   const logger = guardedLogger(given.logger ?? NO_LOGGER);
-  return withDefaults({ clock, scheduler, rng: systemRng, logger, network: machineNetwork }, { ...given, logger });
+  return { identity, self, transport, rpc, host, defer, createApi, clock, scheduler, rng, network, logger };
 }
 
-function sharedOptions({ peers = [], api, checks }: Pick<GivenOptions<NodeOptions>, "peers" | "api" | "checks">) {
+function sharedOptions({ peers = [], api, checks }: Pick<MemberNodeOptions, "peers" | "api" | "checks">) {
   const apiDefaults: ApiOptions = { host: "127.0.0.1", port: DEFAULT_PORTS.api, hosts: [], origins: [] };
   // Drop the fields of `checks` that are undefined, because they would replace the defaults of the health monitor.
   return { peers, api: withDefaults(apiDefaults, api), checks: withDefaults({}, checks) };

@@ -21,7 +21,7 @@ it.each([
   ],
   [
     () => checkFields("options", { prot: 1 }, ["port"]),
-    'invalid options: got the field "prot", expected only the fields port',
+    'invalid options: got the field "prot", expected only the fields port. Did you mean port?',
   ],
   [() => checkMethods("clock", {}, ["nowMs"]), "invalid clock.nowMs: got undefined, expected a function"],
   [() => checkInteger("index", 1.5), "invalid index: got 1.5, expected an integer of at least 0"],

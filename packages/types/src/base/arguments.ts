@@ -1,6 +1,7 @@
 // Checks of the arguments of public functions, for callers whose types no compiler has checked. A package calls them once, at
 // its edge, before it changes anything. Each check throws `DISTER_ERR_INVALID`, and allocates nothing while the value is right.
 import { DisterError } from "./errors.ts";
+import { nearest } from "./nearest.ts";
 
 /** The error for a wrong argument. It shows numbers, but of a text only its length, because a text can be a secret. */
 export function invalidArgument(field: string, value: unknown, allowed: string): DisterError {
@@ -20,17 +21,21 @@ export function describeValue(value: unknown): string {
 
 /** Accepts an object that is not an array, bytes, or a promise. */
 export function checkObject(field: string, value: unknown): void {
-  const isObject = typeof value === "object" && value !== null;
-  if (!isObject || Array.isArray(value) || ArrayBuffer.isView(value) || value instanceof Promise)
-    throw invalidArgument(field, value, "an object");
+  if (!isObject(value)) throw invalidArgument(field, value, "an object");
+}
+
+function isObject(value: unknown): value is object {
+  if (typeof value !== "object" || value === null) return false;
+  return !(Array.isArray(value) || ArrayBuffer.isView(value) || value instanceof Promise);
 }
 
 /** Accepts an object whose fields are all among `names`, so that a misspelled option is not ignored. */
 export function checkFields(field: string, value: unknown, names: readonly string[]): void {
-  checkObject(field, value);
-  const unknown = Object.keys(value as object).find((name) => !names.includes(name));
+  if (!isObject(value)) throw invalidArgument(field, value, `an object with the fields ${names.join(", ")}`);
+  const unknown = Object.keys(value).find((name) => !names.includes(name));
   if (unknown === undefined) return;
-  const allowed = `only the fields ${names.join(", ")}`;
+  const meant = nearest(unknown, names);
+  const allowed = `only the fields ${names.join(", ")}${meant === undefined ? "" : `. Did you mean ${meant}?`}`;
   throw new DisterError("DISTER_ERR_INVALID", { field, got: `the field "${unknown}"`, allowed });
 }
 

@@ -1,4 +1,4 @@
-// The argument of `TcpPeers.listen`, with its checks and defaults.
+// The options of `TcpPeers.listen`, with their checks and defaults.
 
 import {
   type Clock,
@@ -17,7 +17,6 @@ import {
   accepts,
   CONTRACT_CHECKS,
   checkBoolean,
-  checkFields,
   checkFunction,
   checkHexId,
   checkObject,
@@ -45,24 +44,7 @@ export interface WireAddress {
 /** What a node says about itself in a handshake. Only `id` is required, and `name` defaults to the id. */
 export type SelfInfo = Pick<NodeInfo, "id"> & Optional<NodeInfo>;
 
-/** The argument of {@link TcpPeers.listen}. On loopback, only `options.self.id` is required. */
-export interface TcpPeersConfig {
-  /** By default, the clock and the random numbers of the system. */
-  readonly components?: Optional<TcpPeersComponents> | undefined;
-  readonly options: TcpPeersOptions;
-}
-
-/** Runtime dependencies of {@link TcpPeers}. */
-export interface TcpPeersComponents {
-  /** Measures timeouts, and the pauses between attempts to connect. Default: the clock of the system. */
-  readonly clock: Clock;
-  /** The source of the nonces for handshakes. In production, its `bytes` must be unpredictable. */
-  readonly rng: Rng;
-  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
-  readonly logger: Logger;
-}
-
-/** Configuration of {@link TcpPeers}. */
+/** The options of {@link TcpPeers.listen}. On loopback, only `self.id` is required. */
 export interface TcpPeersOptions {
   /** Address to listen on, for example "0.0.0.0"; default: "127.0.0.1". */
   readonly host?: string | undefined;
@@ -92,15 +74,15 @@ export interface TcpPeersOptions {
   readonly connectionsMax?: number;
   /** How many client nodes can be connected, in addition to `connectionsMax`; default: `LIMITS.clientNodesMax`. */
   readonly clientsMax?: number;
+  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
+  readonly logger?: Logger | undefined;
+  /** Measures timeouts, and the pauses between attempts to connect. Default: the clock of the system. */
+  readonly clock?: Clock | undefined;
+  /** The source of the nonces for handshakes, whose `bytes` must be unpredictable. Default: the random numbers of the system. */
+  readonly rng?: Rng | undefined;
 }
 
 const { optional } = accepts;
-
-const checkComponents = accepts.fields<TcpPeersComponents>({
-  clock: optional(CONTRACT_CHECKS.clock),
-  rng: optional(CONTRACT_CHECKS.rng),
-  logger: optional(CONTRACT_CHECKS.logger),
-});
 
 /** The checks of the options that `tcpNetwork` has too. */
 export const NETWORK_CHECKS = {
@@ -119,6 +101,9 @@ const checkOptions = accepts.fields<TcpPeersOptions>({
   onInfo: optional(checkFunction),
   connectionsMax: optional(accepts.integer(1)),
   clientsMax: optional(accepts.integer(0)),
+  logger: optional(CONTRACT_CHECKS.logger),
+  clock: optional(CONTRACT_CHECKS.clock),
+  rng: optional(CONTRACT_CHECKS.rng),
 });
 
 /** Accepts any text as host, because an address can come from a peer, and a wrong one only fails to connect. */
@@ -128,7 +113,6 @@ export const checkAddress = accepts.having({
 });
 
 const GROUP_DEFAULT = "default.group.dister";
-const COMPONENT_DEFAULTS = { clock: systemClock, rng: systemRng };
 const OPTION_DEFAULTS = {
   host: "127.0.0.1",
   ports: { raft: 0, repl: 0 },
@@ -141,13 +125,11 @@ const OPTION_DEFAULTS = {
 export type PeersSettings = typeof OPTION_DEFAULTS & { readonly side: HandshakeSide };
 
 /** @throws DisterError `DISTER_ERR_INVALID`, also if the ports would be open to other machines without a request for that. */
-export function settingsOf(config: TcpPeersConfig): PeersSettings {
-  checkFields("config", config, ["components", "options"]);
-  optional(checkComponents)("components", config.components);
-  checkOptions("options", config.options);
-  const logger = guardedLogger(config.components?.logger);
-  const components = { ...withDefaults(COMPONENT_DEFAULTS, config.components), logger };
-  const options = withDefaults(OPTION_DEFAULTS, config.options);
+export function settingsOf(given: TcpPeersOptions): PeersSettings {
+  checkOptions("options", given);
+  const { clock = systemClock, rng = systemRng } = given;
+  const logger = guardedLogger(given.logger);
+  const options = withDefaults(OPTION_DEFAULTS, given);
   const { host } = options;
   const tls = options.tls && guardedTls(options.tls, logger);
   const secrets = { server: secretsOf(options.secret), client: secretsOf(options.clientSecret) };
@@ -158,11 +140,11 @@ export function settingsOf(config: TcpPeersConfig): PeersSettings {
     throw new DisterError("DISTER_ERR_INVALID", details, { message });
   }
   const group = options.group ?? infoOf(options.self).group ?? GROUP_DEFAULT;
-  const boot = drawHexId(components.rng);
+  const boot = drawHexId(rng);
   const self = withLastResult("options.self", logger, (): NodeInfo => {
-    const given = infoOf(options.self);
-    checkHexId("options.self.id", given?.id);
-    return completeNodeInfo("options.self", given, { name: given.id, group, boot });
+    const info = infoOf(options.self);
+    checkHexId("options.self.id", info?.id);
+    return completeNodeInfo("options.self", info, { name: info.id, group, boot });
   });
   // Check the info now, and not only in the first handshake.
   checkOneOf("options.self.group", self().group, [group]);
@@ -173,7 +155,7 @@ export function settingsOf(config: TcpPeersConfig): PeersSettings {
       logger.error("callback failed", { name: "options.onInfo", error });
     }
   };
-  return { ...options, onInfo, side: { ...components, group, secrets, tls, self } };
+  return { ...options, onInfo, side: { clock, rng, logger, group, secrets, tls, self } };
 }
 
 function guardedTls(tls: PeerTls, logger: Logger): PeerTls {

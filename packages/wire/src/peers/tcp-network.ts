@@ -26,7 +26,7 @@ export function tcpNetwork(options: TcpNetworkOptions = {}): ReplicaNetwork {
       const { ip, ports } = self();
       const { host = ip } = options;
       try {
-        return await TcpPeers.listen({ components: { logger }, options: { ...options, host, ports, self, onInfo } });
+        return await TcpPeers.listen({ ...options, host, ports, self, onInfo, logger });
       } catch (error) {
         if (!isDisterError(error, "DISTER_ERR_CONFIG") || error.details["key"] === "host") throw error;
         // The original message names a setting of the daemon.

@@ -45,7 +45,13 @@ import { DialTurns } from "./dial-turns.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { Peer } from "./peer.ts";
 import { PeerServer } from "./peer-server.ts";
-import { checkAddress, type PeersSettings, settingsOf, type TcpPeersConfig, type WireAddress } from "./peers-config.ts";
+import {
+  checkAddress,
+  type PeersSettings,
+  settingsOf,
+  type TcpPeersOptions,
+  type WireAddress,
+} from "./peers-config.ts";
 import { Refusals } from "./refusals.ts";
 
 /**
@@ -102,12 +108,12 @@ export class TcpPeers implements Transport, PeerRpc {
    * @throws DisterError `DISTER_ERR_CONFIG` if a port cannot be bound; no port stays open then.
    * @example
    * ```js
-   * await using peers = await TcpPeers.listen({ options: { self: { id: "00000000000000AA" }, secret: process.env.SECRET } });
+   * await using peers = await TcpPeers.listen({ self: { id: "00000000000000AA" }, secret: process.env.SECRET });
    * peers.serve("echo", (from, body) => body);
    * ```
    */
-  static async listen(config: TcpPeersConfig): Promise<TcpPeers> {
-    const settings = settingsOf(config);
+  static async listen(options: TcpPeersOptions): Promise<TcpPeers> {
+    const settings = settingsOf(options);
     const peers = new TcpPeers(settings);
     await peers.#listen(settings);
     return peers;

@@ -49,12 +49,12 @@ async function startNode(plan: MachinePlan, config: Config) {
   const { identity, save } = openIdentity(plan, config.Group);
   const self = new Self({ identity, name, ip, role: ROLE.client, ports: config.Ports, rng, version: "0.0.0" });
   const peers = await TcpPeers.listen({
-    components: { clock, rng, logger },
-    options: {
-      ...peerOptions(config),
-      self: () => self.info(),
-      onInfo: (info, address) => node.observe(info, address),
-    },
+    ...peerOptions(config),
+    self: () => self.info(),
+    onInfo: (info, address) => node.observe(info, address),
+    clock,
+    rng,
+    logger,
   });
   self.setPorts(peers.ports());
   let api!: HttpApiParts;
@@ -62,16 +62,22 @@ async function startNode(plan: MachinePlan, config: Config) {
     api = parts;
     return { listen: async () => ({ url: "", port: config.Ports.api }), close: async () => {} };
   };
-  const node: ClientNode = new ClientNode(
-    { identity, self, transport: peers, rpc: peers, network, clock, rng, logger, createApi },
-    {
-      peers: config.Peers.map((peer) => parsePeerAddress(peer, "Peers")),
-      api: { ...config.Api, port: config.Ports.api, requiresTokens: true },
-      cacheBytes: config.Cache.bytes,
-      checks: { probe: async () => ({ ok: true, answered: true, latencyMs: 0, output: "connected" }) },
-      agent: { token: config.Agent.token, place: { directory: name, boot: String(process.pid) } },
-    },
-  );
+  const node: ClientNode = new ClientNode({
+    identity,
+    self,
+    transport: peers,
+    rpc: peers,
+    network,
+    clock,
+    rng,
+    logger,
+    createApi,
+    peers: config.Peers.map((peer) => parsePeerAddress(peer, "Peers")),
+    api: { ...config.Api, port: config.Ports.api, requiresTokens: true },
+    cacheBytes: config.Cache.bytes,
+    checks: { probe: async () => ({ ok: true, answered: true, latencyMs: 0, output: "connected" }) },
+    agent: { token: config.Agent.token, place: { directory: name, boot: String(process.pid) } },
+  });
   await node.start();
   // A node that is not ready asks the servers for their CA, which is a part of their load on a bad day.
   renewal.start({

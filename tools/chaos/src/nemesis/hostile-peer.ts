@@ -66,8 +66,13 @@ function hostilePeers(cluster: string): Promise<TcpPeers> {
   const kind = { group: GROUP, status: 1, role: ROLE.server, raft: RAFT_ROLE.leader, stateVersion: 1 } as const;
   const info = { ...kind, name: "hostile", id, ip: "127.0.0.1", logid: 0, serviceid: 0, version: "0", ports, cluster };
   return TcpPeers.listen({
-    components: { clock: systemClock, rng: systemRng, logger: NO_LOGGER },
-    options: { host: "127.0.0.1", ports, group: GROUP, self: () => ({ ...info, boot: id }) },
+    host: "127.0.0.1",
+    ports,
+    group: GROUP,
+    self: () => ({ ...info, boot: id }),
+    clock: systemClock,
+    rng: systemRng,
+    logger: NO_LOGGER,
   });
 }
 

@@ -39,7 +39,7 @@ export function workloadsOf(options: {
   const partsFor = (name: string): WorkloadParts => ({
     api: cluster.api,
     connect: (node, options, components) =>
-      connect({ urls: cluster.api.urlsFrom(node), transport: "http", onError, ...options }, components),
+      connect({ urls: cluster.api.urlsFrom(node), transport: "http", onError, ...options, platform: components }),
     connectSocket: (node) => connect({ urls: cluster.api.urlsFrom(node), onError }),
     chance: chance.fork(name),
     prefix: `${prefix}${name}/`,

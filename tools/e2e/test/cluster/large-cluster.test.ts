@@ -41,9 +41,7 @@ async function call<T>({ url }: RunningNode, route: string, body?: unknown, secr
 
 function limitClientNodes(clientsMax: number): void {
   const listen = TcpPeers.listen.bind(TcpPeers);
-  const limit = vi
-    .spyOn(TcpPeers, "listen")
-    .mockImplementation((config) => listen({ ...config, options: { ...config.options, clientsMax } }));
+  const limit = vi.spyOn(TcpPeers, "listen").mockImplementation((options) => listen({ ...options, clientsMax }));
   onTestFinished(() => limit.mockRestore());
 }
 

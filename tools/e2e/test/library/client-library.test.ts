@@ -25,7 +25,7 @@ for (const transport of ["http", "websocket"] as const) {
     let client: Client;
     const name = transport.slice(-4);
     beforeAll(() => {
-      client = connect({ urls: nodes.map(({ url }) => url), transport }, { clock });
+      client = connect({ urls: nodes.map(({ url }) => url), transport, platform: { clock } });
     });
     afterAll(() => client.close());
 

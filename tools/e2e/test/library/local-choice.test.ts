@@ -29,7 +29,7 @@ const PICKS = 101;
 
 /** A real state machine with the balancers of a node, and a client that gets the events of its watch. They have one clock. */
 async function open() {
-  const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const state = await openStore({ path: ":memory:", logger: NO_LOGGER });
   onTestFinished(() => state.close());
   const watched = new FakeService();
   const { clock } = watched;

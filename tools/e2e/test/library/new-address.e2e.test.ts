@@ -13,14 +13,12 @@ async function newMachine() {
   const node = await startTestNode();
   const machine = { address: OLD, errors: [] as string[] };
   const urls = "http://cluster.invalid";
-  const client = connect(
-    {
-      urls,
-      fetch: (url, init) => fetch((url as string).replace(urls, node.url), init),
-      onError: ({ message }) => machine.errors.push(message),
-    },
-    { localAddress: async () => machine.address, ownAddresses: () => ["127.0.0.1", machine.address] },
-  );
+  const client = connect({
+    urls,
+    fetch: (url, init) => fetch((url as string).replace(urls, node.url), init),
+    onError: ({ message }) => machine.errors.push(message),
+    platform: { localAddress: async () => machine.address, ownAddresses: () => ["127.0.0.1", machine.address] },
+  });
   onTestFinished(() => client.close().then(() => node.stop()));
   const listed = async () =>
     (await client.services.get("web"))?.instances.map(({ id, host }) => `${id} ${host}`).sort();

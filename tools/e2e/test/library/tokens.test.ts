@@ -15,7 +15,7 @@ it("a connected client continues with the new token in its file", async () => {
   const directory = mkdtempSync(join(tmpdir(), "dister-token-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, "token");
-  const connected = connect({ urls: follower().url }, { env: { DISTER_TOKEN_FILE: file } });
+  const connected = connect({ urls: follower().url, platform: { env: { DISTER_TOKEN_FILE: file } } });
   await expect(connected.tokens.self()).rejects.toThrow("invalid DISTER_TOKEN_FILE");
   for (const { id, secret } of [await tokenWith(["observe"]), await tokenWith(["observe"])]) {
     writeFileSync(file, `${secret}\n`);

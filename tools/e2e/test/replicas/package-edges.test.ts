@@ -33,16 +33,13 @@ async function using<T extends AsyncDisposable>(opening: Promise<T>): Promise<T>
   return resource;
 }
 
-const memoryStore = (logger: Logger = NO_LOGGER) =>
-  using(openStore({ components: { logger }, options: { path: ":memory:" } }));
+const memoryStore = (logger: Logger = NO_LOGGER) => using(openStore({ path: ":memory:", logger }));
 
 /** Returns a function that calls a server, which answers in upper case. */
 async function connected(options: Partial<TcpPeersOptions>, logger: Logger = NO_LOGGER) {
   const components = { logger };
-  const server = await using(
-    TcpPeers.listen({ components, options: { self: { id: B }, secret: "right", ...options } }),
-  );
-  const caller = await using(TcpPeers.listen({ components, options: { self: { id: A }, secret: "right" } }));
+  const server = await using(TcpPeers.listen({ self: { id: B }, secret: "right", ...options, ...components }));
+  const caller = await using(TcpPeers.listen({ self: { id: A }, secret: "right", ...components }));
   server.serve("shout", (_from, body) => Buffer.from(body.toString().toUpperCase()));
   return (body: Uint8Array = Buffer.from("hi")) => {
     caller.setPeer(B, { host: "127.0.0.1", ports: server.ports() });
@@ -61,7 +58,7 @@ async function replicaOptions(secret = "right"): Promise<ReplicaOptions<unknown>
 describe("bytes", () => {
   test("of a log are copied in both directions, and are Buffers from the cache and from the disk", async () => {
     const options = { directory: newDirectory(), preallocateBytes: 0 };
-    const log = await openLog({ options });
+    const log = await openLog(options);
     const payload = new TextEncoder().encode("hi");
     const appended = log.append({ entries: [{ index: 1, payload }] });
     payload.fill(0);
@@ -69,7 +66,7 @@ describe("bytes", () => {
     await appended;
     expect(log.read(1)[0]!.payload.toString()).toBe("hi");
     await log[Symbol.asyncDispose]();
-    expect((await using(openLog({ options }))).read(1)[0]!.payload.toString()).toBe("hi");
+    expect((await using(openLog(options))).read(1)[0]!.payload.toString()).toBe("hi");
   });
 
   test("of a secret, and of a call that waits for its connection, can be reused at once", async () => {
@@ -90,7 +87,7 @@ describe("bytes", () => {
     const source = await memoryStore();
     await source.apply([SET]);
     const path = place === "memory" ? ":memory:" : join(newDirectory(), "state.db");
-    const target = await using(openStore({ options: { path } }));
+    const target = await using(openStore({ path }));
     const { position, membership, chunks } = await source.snapshot();
     const sink = await target.restore(position, membership);
     for await (const chunk of chunks) {

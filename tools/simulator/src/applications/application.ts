@@ -76,7 +76,7 @@ export class Application {
     };
     world.log(`${name} connects to ${urls.join(", ")} by ${transport}`);
     const components = { ...this.#platform.components, ownAddresses: () => [...this.addresses] };
-    this.client = connect({ urls, transport, token, timeoutMs: TIMEOUT_MS, onError }, components);
+    this.client = connect({ urls, transport, token, timeoutMs: TIMEOUT_MS, onError, platform: components });
   }
 
   get connections(): Connection[] {

@@ -30,10 +30,7 @@ export class Cluster {
     this.#simulation = simulation;
     this.#random = simulation.random("cluster");
     const { clock } = new Host(simulation, "network", (error) => simulation.fail(error as Error));
-    this.network = new MemoryNetwork(
-      { clock, rng: this.#random },
-      { delayMsMin: 0.2, delayMsMax: 3, reconnectMs: 200 },
-    );
+    this.network = new MemoryNetwork({ clock, rng: this.#random, delayMsMin: 0.2, delayMsMax: 3, reconnectMs: 200 });
   }
 
   get history(): History {

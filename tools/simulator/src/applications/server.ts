@@ -1,4 +1,4 @@
-import { IdentityFile, MemberNode, type NodeOptions, Self } from "@dister/server";
+import { IdentityFile, MemberNode, type MemberNodeOptions, Self } from "@dister/server";
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
@@ -50,7 +50,7 @@ export class Server {
   transport: Transport | undefined;
   hasPower = true;
   /** How it runs health checks from its next start. */
-  checks: NonNullable<NodeOptions["checks"]> = WITHOUT_PROGRAMS;
+  checks: NonNullable<MemberNodeOptions["checks"]> = WITHOUT_PROGRAMS;
   /** Makes the node work as it does in a large cluster, from its next start. */
   isLarge = false;
   readonly #parts: ServerParts;
@@ -86,33 +86,29 @@ export class Server {
     const self = new Self({ identity, name, role, ip: address.host, ports: address.ports, rng, ...software });
     const peer = network.join(() => self.info());
     const scheduler = schedulerOf(host, rng);
-    const node = new MemberNode(
-      {
-        identity,
-        self,
-        state,
-        clock,
-        scheduler,
-        rng,
-        defer,
-        log: this.#log,
-        transport: peer,
-        rpc: peer,
-        network: NO_NETWORK,
-        applicationRules,
-        logger: NO_LOGGER,
-        createApi: (parts) => (this.transport = new Transport(parts, host, address.ports.api)),
-      },
-      {
-        minNode: 1,
-        peers: [],
-        raft: RAFT,
-        checks: this.checks,
-        ...(this.isLarge && { smallMachinesMax: 0 }),
-        api: { host: address.host, port: 0, hosts: [], origins: [] },
-        onFatal: fail,
-      },
-    );
+    const node = new MemberNode({
+      identity,
+      self,
+      store: state,
+      clock,
+      scheduler,
+      rng,
+      defer,
+      log: this.#log,
+      transport: peer,
+      rpc: peer,
+      network: NO_NETWORK,
+      applicationRules,
+      logger: NO_LOGGER,
+      createApi: (parts) => (this.transport = new Transport(parts, host, address.ports.api)),
+      minNode: 1,
+      peers: [],
+      raft: RAFT,
+      checks: this.checks,
+      ...(this.isLarge && { smallMachinesMax: 0 }),
+      api: { host: address.host, port: 0, hosts: [], origins: [] },
+      onFatal: fail,
+    });
     this.running = { node, host, peer };
     this.hasPower = true;
     this.#killed = Promise.withResolvers();

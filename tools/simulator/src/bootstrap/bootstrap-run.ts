@@ -67,7 +67,7 @@ export class BootstrapRun {
     this.#settings = settings;
     this.#random = Random.of(seed, "founding storm");
     const behavior = settings.hasFaults ? { delayMsMax: 40, dropRate: 0.05 } : { delayMsMax: 3 };
-    this.#network = new MemoryNetwork({ clock: this.#clock, rng: Random.of(seed, "founding network") }, behavior);
+    this.#network = new MemoryNetwork({ clock: this.#clock, rng: Random.of(seed, "founding network"), ...behavior });
     const environment = {
       clock: this.#clock,
       network: this.#network,

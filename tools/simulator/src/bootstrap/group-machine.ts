@@ -1,6 +1,5 @@
 import {
   type AgentOptions,
-  type ClientComponents,
   ClientNode,
   type HelloAddress,
   type HostNetwork,
@@ -8,7 +7,7 @@ import {
   MemberNode,
   Self,
 } from "@dister/server";
-import { CallAccount, type HttpApiParts, jsonChunks } from "@dister/server/internal";
+import { CallAccount, type ClientComponents, type HttpApiParts, jsonChunks } from "@dister/server/internal";
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
@@ -181,12 +180,12 @@ export class GroupMachine {
   async #makeNode(components: ClientComponents, onFatal: (error: unknown) => void): Promise<Running["node"]> {
     const { role, minNode, scan, peers, isInvited = false } = this.config;
     const agent = { ...this.config.agent, place: { directory: components.self.id, boot: components.self.info().boot } };
-    if (role === "client") return new ClientNode(components, { scan, peers, agent, checks: WITHOUT_PROGRAMS });
+    if (role === "client") return new ClientNode({ ...components, scan, peers, agent, checks: WITHOUT_PROGRAMS });
     const state = await openReplica(this.#state?.image());
     this.#state = state;
     this.#stores.push(state);
     const options = { minNode, scan, peers, agent, isInvited, checks: WITHOUT_PROGRAMS, raft: RAFT, onFatal };
-    return new MemberNode({ ...components, state, log: this.#log }, options);
+    return new MemberNode({ ...components, store: state, log: this.#log, ...options });
   }
 
   #hostNetwork(): HostNetwork {

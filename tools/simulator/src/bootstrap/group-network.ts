@@ -27,7 +27,7 @@ export class GroupNetwork {
     this.#random = random;
     this.#parts = {
       simulation,
-      network: new MemoryNetwork({ clock, rng: simulation.random("network") }, { delayMsMax: 3, reconnectMs: 500 }),
+      network: new MemoryNetwork({ clock, rng: simulation.random("network"), delayMsMax: 3, reconnectMs: 500 }),
       random: simulation.random("nodes"),
       onHello: (from, to) => this.machines.find(({ id }) => id === to)?.observe(from),
       onStart: () => this.updateLinks(),

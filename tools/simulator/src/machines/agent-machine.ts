@@ -86,30 +86,26 @@ export class AgentMachine {
     const peer = cluster.network.join(() => ({ ...self.info(), ip: this.address }));
     const parts = { clock: host.clock, scheduler: schedulerOf(host, rng), rng, logger: NO_LOGGER };
     const interfaces = () => [{ address: this.address, prefixLength: 24, internal: false }];
-    const node = new ClientNode(
-      {
-        ...parts,
-        identity,
-        self,
-        transport: peer,
-        rpc: inProcess(peer, host),
-        network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
-        createApi: (api) => (this.transport = new Transport(api, host, DEFAULT_PORTS.api)),
+    const node = new ClientNode({
+      ...parts,
+      identity,
+      self,
+      transport: peer,
+      rpc: inProcess(peer, host),
+      network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
+      createApi: (api) => (this.transport = new Transport(api, host, DEFAULT_PORTS.api)),
+      peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
+      api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] },
+      agent: {
+        leaseMs: this.leaseMs,
+        place: { directory: "1", boot: this.#boot },
+        directory: { isSet: false, read: async () => (own) => instancesOfDirectory(this.files, own) },
       },
-      {
-        peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
-        api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] },
-        agent: {
-          leaseMs: this.leaseMs,
-          place: { directory: "1", boot: this.#boot },
-          directory: { isSet: false, read: async () => (own) => instancesOfDirectory(this.files, own) },
-        },
-        checks: { probe: async (check) => this.probe(check) },
-        cacheBytes: 1_000_000,
-        // Half of the nodes work as they do in a large cluster.
-        ...(rng.next() < 0.5 && { smallMachinesMax: 0 }),
-      },
-    );
+      checks: { probe: async (check) => this.probe(check) },
+      cacheBytes: 1_000_000,
+      // Half of the nodes work as they do in a large cluster.
+      ...(rng.next() < 0.5 && { smallMachinesMax: 0 }),
+    });
     const dns = new DnsServer({ ...parts, backend: node.catalog(undefined) }, { port: 0 });
     this.running = { node, host, peer, dns };
     await node.start();
@@ -142,7 +138,7 @@ export class AgentMachine {
     const platform = { ...components, localAddress: async () => this.address, ownAddresses: () => [this.address] };
     const onError = (error: Error): void => this.#world.log(`${host.name} reports ${textOf(error)}`);
     this.#programs.push(host);
-    return { host, client: connect({ urls: ["http://agent.invalid"], onError }, platform) };
+    return { host, client: connect({ urls: ["http://agent.invalid"], onError, platform }) };
   }
 
   /** Returns what a server finds at a port of this machine. */

@@ -12,7 +12,7 @@ export interface Backup {
 /** Opens a real store in memory, empty or with the database of a checkpoint. */
 export function openReplica(image?: Uint8Array): Promise<Store> {
   const components = { logger: NO_LOGGER, scheduler: countingScheduler() };
-  return openStore({ components, options: { path: ":memory:", ...(image && { image }) } });
+  return openStore({ path: ":memory:", ...(image && { image }), ...components });
 }
 
 /** Applies the entries that a store lacks. */

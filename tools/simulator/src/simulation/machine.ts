@@ -110,15 +110,15 @@ export class Machine implements Host {
         syncing: () => this.checker.syncing(process),
       });
       const identity = { group: "sim", nodeId: this.id, clusterId: "00000000000000C1" };
-      const log = await openLog({
-        components: { fileSystem, logger },
-        options: { directory: "/data/log", identity, ...settings.log },
-      });
+      const log = await openLog({ directory: "/data/log", identity, ...settings.log, fileSystem, logger });
       if (!process.isAlive) return;
       const { image } = this;
       const state = await openStore({
-        components: { logger, scheduler: countingScheduler() },
-        options: { path: ":memory:", chunkBytes: CHUNK_BYTES, ...(image === null ? {} : { image }) },
+        path: ":memory:",
+        chunkBytes: CHUNK_BYTES,
+        ...(image === null ? {} : { image }),
+        logger,
+        scheduler: countingScheduler(),
       });
       if (!process.isAlive) return void state.close();
       process.opened(log, state);

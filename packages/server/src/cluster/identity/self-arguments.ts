@@ -41,7 +41,7 @@ export const checkBoundPorts = accepts.fields<Ports>({
   api: optional(checkPort),
 });
 
-const checkSelfParts = accepts.fields<SelfDetails & { identity: unknown }>({
+const checkSelfOptions = accepts.fields<SelfDetails & { identity: unknown }>({
   identity: checkIdentityFile,
   name: optional(accepts.string(0)),
   ip: optional(accepts.string(0)),
@@ -52,8 +52,8 @@ const checkSelfParts = accepts.fields<SelfDetails & { identity: unknown }>({
   rng: optional(CONTRACT_CHECKS.rng),
 });
 
-export function completeSelfParts(parts: Optional<SelfDetails>): SelfDetails {
-  checkSelfParts("parts", parts);
+export function completeSelfOptions(options: Optional<SelfDetails>): SelfDetails {
+  checkSelfOptions("options", options);
   const defaults: SelfDetails = {
     name: hostname(),
     ip: "",
@@ -63,5 +63,5 @@ export function completeSelfParts(parts: Optional<SelfDetails>): SelfDetails {
     stateVersion: STATE_VERSION,
     rng: systemRng,
   };
-  return { ...withDefaults(defaults, parts), ports: withDefaults(DEFAULT_PORTS, parts.ports) };
+  return { ...withDefaults(defaults, options), ports: withDefaults(DEFAULT_PORTS, options.ports) };
 }

@@ -14,7 +14,7 @@ import {
 } from "@dister/types";
 import { drawHexId } from "@dister/types/internal";
 import { CONTRACT_CHECKS, checkFunction, checkMethods, withDefaults } from "@dister/types/internal/arguments";
-import { checkBoundPorts, completeSelfParts, type SelfDetails } from "./self-arguments.ts";
+import { checkBoundPorts, completeSelfOptions, type SelfDetails } from "./self-arguments.ts";
 
 /** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */
 export class Self {
@@ -28,9 +28,9 @@ export class Self {
    * Only `identity` is required. By default, the node is a server with the name of its host.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(parts: { identity: IdentityFile } & Optional<SelfDetails>) {
-    const { name, ip, role, version, ports, stateVersion, rng } = completeSelfParts(parts);
-    this.#identity = parts.identity;
+  constructor(options: { identity: IdentityFile } & Optional<SelfDetails>) {
+    const { name, ip, role, version, ports, stateVersion, rng } = completeSelfOptions(options);
+    this.#identity = options.identity;
     this.#fixed = { name, ip, role, version, stateVersion, boot: drawHexId(rng) };
     this.#ports = ports;
   }

@@ -8,7 +8,7 @@ import type { Self } from "../../cluster/identity/self.ts";
 import { Backups } from "./backups.ts";
 
 test("the head of a backup that waits for a checkpoint includes the writes of that time", async () => {
-  const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const state = await openStore({ path: ":memory:", logger: NO_LOGGER });
   onTestFinished(() => state.close());
   const write = (index: number) => {
     const payload = encodeCommand({

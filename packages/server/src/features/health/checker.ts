@@ -98,10 +98,15 @@ export class Checker {
       else this.#notRun.delete(target.key);
       return result;
     };
-    this.#scheduler = new CheckScheduler<AssignedTarget>(
-      { clock, rng, logger, prober, onState },
-      { jitter, checksOpenMax: openMax },
-    );
+    this.#scheduler = new CheckScheduler<AssignedTarget>({
+      clock,
+      rng,
+      logger,
+      prober,
+      onState,
+      jitter,
+      checksOpenMax: openMax,
+    });
   }
 
   /**

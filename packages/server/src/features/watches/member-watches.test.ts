@@ -13,7 +13,7 @@ import { MemberWatches } from "./member-watches.ts";
 const QUIET = { target: { type: "key", name: "quiet" }, previous: false } as const;
 
 async function open() {
-  const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const state = await openStore({ path: ":memory:", logger: NO_LOGGER });
   onTestFinished(() => state.close());
   const clock = new ManualClock();
   const member = { services: { raft: { leader: "a" } } } as MemberState;

@@ -27,7 +27,7 @@ function isCommandLine(line: string): boolean {
 }
 
 test("every command line in a guide has a command and options that exist", () => {
-  const pages = globSync(["README.md", "apps/cli/README.md", "docs/{guides,reference}/*.md"], { cwd: ROOT });
+  const pages = globSync(["README.md", "apps/cli/README.md", "docs/{guides,reference,deploys}/*.md"], { cwd: ROOT });
   const lines = pages.flatMap((page) => {
     const code = read(page).match(/```sh\n.*?```|`dister [^`\n]+`/gs) ?? [];
     return [...code.join("\n").matchAll(/(?:^|`|npx |[|&] )dister ([a-z][^`|&#;>()\\\n]*)/gm)].map(([, line]) =>

@@ -123,7 +123,7 @@ describe.runIf(process.platform === "linux")("a worker from PM2", () => {
     setInterval(() => {}, 1000);`;
 
   test("works unchanged below npm start, with the options of the guide", async () => {
-    const guide = readFileSync(new URL("../../../docs/guides/from-pm2.md", import.meta.url), "utf8");
+    const guide = readFileSync(new URL("../../../docs/deploys/from-pm2.md", import.meta.url), "utf8");
     await store("moved", /NODE_OPTIONS=--import=[^'`\s]+/.exec(guide)![0]);
     const cwd = join(directory, "moved");
     mkdirSync(cwd);

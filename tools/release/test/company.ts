@@ -5,7 +5,7 @@ import { DJANGO_SHOP } from "./django-shop.ts";
 import { blocksOf } from "./page-blocks.ts";
 import { installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";
 
-export const GUIDE = "docs/guides/daily-work.md";
+export const GUIDE = "docs/deploys/daily-work.md";
 export const DB_PASSWORD = "correct-horse-7391";
 const CHECKOUT = "/home/alice/shop";
 

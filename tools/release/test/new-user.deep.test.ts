@@ -39,7 +39,7 @@ function deployFile(): string {
 }
 
 describe.skipIf(!canBootMachines())("a new user with three machines", () => {
-  const setUp = blocksOf("docs/guides/from-pm2.md", "On three machines")[0]!;
+  const setUp = blocksOf("docs/deploys/from-pm2.md", "On three machines")[0]!;
   const deploy = "dister deploy shop v2";
   let work: string;
   let network: Network;

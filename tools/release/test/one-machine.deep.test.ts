@@ -10,7 +10,7 @@ import { blocksOf } from "./page-blocks.ts";
 import { canBootMachines, Network, type SystemdMachine } from "./systemd-machines.ts";
 
 const COMMANDS_MAX = 6;
-const GUIDE = "docs/guides/deploying.md";
+const GUIDE = "docs/deploys/deploying.md";
 const REPOSITORY = "git://127.0.0.1/shop.git";
 const FILES = {
   "package.json": JSON.stringify({
@@ -107,7 +107,7 @@ describe.skipIf(!canBootMachines())("a new user with one machine", { concurrent:
     expect(await machine.sh("cat /home/shop/migrations")).toBe(`${first} 17\n${second} 17`);
     await eventually(() => machine.sh(`dister logs shop --release ${second} | grep 'mailer has 17 characters'`));
     await machine.sh("! grep -r seventeen-letters /var/lib/dister* /etc");
-    for (const line of blocksOf("docs/guides/outage.md", "1. Look").flat()) await machine.sh(line);
+    for (const line of blocksOf("docs/deploys/outage.md", "1. Look").flat()) await machine.sh(line);
     await machine.sh("dister restart shop --force; dister rollback shop");
     expect(await machine.sh("curl -fsS 127.0.0.1:8080")).toBe(first);
   });

@@ -69,7 +69,7 @@ describe.skipIf(!canOpenTerminals())("after npm start", () => {
     const search = "grep -rl old-password dister-data | wc -l";
     await terminal.type("dister kv put shop/db old-password", "dister kv rm shop/db --purge");
     expect(Number(await terminal.type(search))).toBeGreaterThanOrEqual(2);
-    const filling = blocksOf("docs/guides/secrets.md").find((lines) => lines[0]!.includes("> filler"))!;
+    const filling = blocksOf("docs/deploys/secrets.md").find((lines) => lines[0]!.includes("> filler"))!;
     expect(await terminal.type(...filling)).not.toMatch(/error/i);
     await expect.poll(() => terminal.type(search)).toBe("0");
   });

@@ -12,7 +12,7 @@ import { blocksOf } from "./page-blocks.ts";
 import { canBootMachines, type SystemdMachine } from "./systemd-machines.ts";
 
 const linesOf = (heading: string, page = GUIDE): string[] => blocksOf(page, heading).flat();
-const [INSTALL] = linesOf("4. Install the service", "docs/guides/deploying.md") as [string];
+const [INSTALL] = linesOf("4. Install the service", "docs/deploys/deploying.md") as [string];
 
 describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => {
   let work: string;

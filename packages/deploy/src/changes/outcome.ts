@@ -1,4 +1,4 @@
-// Whether a command has done what was asked. docs/reference/exit-codes.md says what `success` promises for each command.
+// Whether a command has done what was asked. docs/deploys/exit-codes.md says what `success` promises for each command.
 
 import type { Following } from "../rollout/convergence.ts";
 import type { RollbackPlan } from "./rollback.ts";

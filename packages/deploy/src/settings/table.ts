@@ -1,6 +1,6 @@
 // Declares each setting once, for dister.yaml, for the options of the command line, and for the stored versions.
 // A setting `stopTimeout` is `stop-timeout` in the file, and `--stop-timeout` on the command line.
-// docs/reference/dister-yaml.md shows the description of each setting, followed by the remarks of its doc comment.
+// docs/deploys/dister-yaml.md shows the description of each setting, followed by the remarks of its doc comment.
 
 import { ROUTES_MAX } from "@dister/supervisor/internal/reports";
 import {

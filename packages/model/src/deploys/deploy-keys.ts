@@ -1,5 +1,5 @@
 // The keys in which `@dister/deploy` stores its records, and the little of their content that a server reads.
-// docs/internals/rollouts.md describes the records.
+// docs/deploys/rollout-protocol.md describes the records.
 
 import type { LeaseId } from "@dister/types";
 import { RESERVED_PREFIX } from "../keys/reserved-prefix.ts";

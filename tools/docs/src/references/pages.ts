@@ -11,15 +11,16 @@ import type { Regions } from "./regions.ts";
 const source = (path: string): string => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 const apiDocument = () => openApiDocument("0.0.0") as unknown as OpenApiDocument;
 
-/** The pages in docs/reference that have generated regions, each with its generator. */
+/** The pages in docs that have generated regions, each with its generator. */
 export const PAGES: Readonly<Record<string, () => Regions>> = {
-  "cli.md": () => new Map([...commandRegions(), ...exitCodeRegions(source("apps/cli/src/terminal/exit-code.ts"))]),
-  "compatibility.md": () => internalRegions(apiDocument()),
-  "configuration.md": nodeSettingRegions,
-  "dister-yaml.md": () => deploySettingRegions(source("packages/deploy/src/settings/table.ts")),
-  "errors.md": () => errorRegions(source("packages/types/src/base/errors.ts")),
-  "http-api.md": () => httpRegions(apiDocument()),
-  "limits.md": () => limitRegions(source("packages/types/src/base/limits.ts")),
-  "metrics.md": metricRegions,
-  "problems.md": () => problemRegions(source("packages/types/src/admin/node-problems.ts")),
+  "reference/cli.md": () =>
+    new Map([...commandRegions(), ...exitCodeRegions(source("apps/cli/src/terminal/exit-code.ts"))]),
+  "reference/compatibility.md": () => internalRegions(apiDocument()),
+  "reference/configuration.md": nodeSettingRegions,
+  "deploys/dister-yaml.md": () => deploySettingRegions(source("packages/deploy/src/settings/table.ts")),
+  "reference/errors.md": () => errorRegions(source("packages/types/src/base/errors.ts")),
+  "reference/http-api.md": () => httpRegions(apiDocument()),
+  "reference/limits.md": () => limitRegions(source("packages/types/src/base/limits.ts")),
+  "reference/metrics.md": metricRegions,
+  "reference/problems.md": () => problemRegions(source("packages/types/src/admin/node-problems.ts")),
 };

@@ -34,7 +34,7 @@ export interface ExampleShop {
   readonly second: Files;
 }
 
-export const GUIDE = "docs/guides/deploying.md";
+export const GUIDE = "docs/deploys/deploying.md";
 const STYLE = "body { color: green }";
 
 const example = (name: string): string => readFileSync(join(EXAMPLES, "applications", name), "utf8");

@@ -20,7 +20,7 @@ const COMMANDS = [
 /** The time in which a bake must find a checkout that always fails, with two buyers a second. */
 const BAKE_SECONDS = 120;
 
-/** Runs one command after the other, and checks each against the table in docs/reference/exit-codes.md. */
+/** Runs one command after the other, and checks each against the table in docs/deploys/exit-codes.md. */
 export class Operator {
   /** What the operator has done, for the report of a violation. */
   readonly #steps: string[];

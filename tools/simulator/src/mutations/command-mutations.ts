@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.ts";
 const DEPLOY = "packages/deploy/src";
 const OF_COMMANDS = { seedsMax: 200, hasCommands: true };
 
-/** Bugs that break a promise of docs/reference/exit-codes.md. */
+/** Bugs that break a promise of docs/deploys/exit-codes.md. */
 export const COMMAND_MUTATIONS: readonly Mutation[] = [
   {
     ...OF_COMMANDS,

@@ -47,7 +47,9 @@ try {
   summarize();
 
   if (process.stdout.isTTY) {
-    console.log(`\nThe shop runs until Ctrl-C. The console: ${consoleUrl}\nYour own program: docs/deploys/deploying.md`);
+    console.log(
+      `\nThe shop runs until Ctrl-C. The console: ${consoleUrl}\nYour own program: docs/deploys/deploying.md`,
+    );
     await once(ending.signal, "abort");
   }
 } catch (error) {

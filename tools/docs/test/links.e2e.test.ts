@@ -23,10 +23,13 @@ test("every link and every source file that a page names exists", () => {
   expect(brokenLinks(new Map(files.map((path) => [path, path.endsWith(".md") ? read(path) : undefined])))).toEqual([]);
 });
 
-test("the index of the documentation has every page", () => {
-  const index = read("docs/README.md");
+test("the index of the documentation, or that of deploys, has every page", () => {
   const pages = files.filter((path) => /^docs\/.+\.md$/.test(path) && path !== "docs/README.md");
-  expect(pages.filter((path) => !index.includes(`](${path.slice("docs/".length)})`))).toEqual([]);
+  const isListed = (path: string): boolean => {
+    const directory = /^docs\/deploys\/(?!README\.md)/.test(path) ? "docs/deploys/" : "docs/";
+    return read(`${directory}README.md`).includes(`](${path.slice(directory.length)})`);
+  };
+  expect(pages.filter((path) => !isListed(path))).toEqual([]);
 });
 
 test("a missing file, heading, image, or source file is found", () => {

@@ -15,5 +15,6 @@ test("the reference says of every write whether it has a request id", () => {
 
 test("the table of writes names only commands that exist", () => {
   const commands = ROWS.flatMap((row) => row[4]!.match(/(?<=`)\w[\w ]*(?=`)/g) ?? []);
-  expect(commands.filter((command) => !read("cli.md").includes(`### \`dister ${command}\``))).toEqual([]);
+  const reference = read("cli.md") + read("../deploys/cli.md");
+  expect(commands.filter((command) => !reference.includes(`### \`dister ${command}\``))).toEqual([]);
 });

@@ -2,7 +2,7 @@ import { applicationsOf, grantedNames, impliedRules } from "@dister/model/deploy
 import type { ApplicationRules } from "@dister/server/internal";
 import { RunRights } from "./run-rights.ts";
 
-/** Defines the rules `run APP` and `deploy APP` for a member. @see docs/reference/access.md */
+/** Defines the rules `run APP` and `deploy APP` for a member. @see docs/deploys/access.md */
 export const applicationRules: ApplicationRules = {
   impliedRules,
   grantedNames,

@@ -10,17 +10,27 @@ type Command = ReturnType<typeof buildProgram>;
 
 const OPTION_HEADER = ["option", "meaning"];
 
-export function commandRegions(): Regions {
+/** Returns the regions of two pages: the deploy commands have a page of their own. */
+export function commandRegions(): { core: Regions; deploys: Regions } {
   const program = buildProgram(noSession, () => {});
   const deploy = program.commands.find((command) => command.name() === "deploy")!;
   const aliases = program.commands.filter((command) => command.helpGroup() === ALIASES_HEADING);
   const commands = runnableCommands(program).filter((command) => !aliases.includes(command));
   const aliasRows = aliases.map((alias) => [code(usageOf(alias)), prose(alias.description())]);
-  return new Map([
+  const regionOf = (command: Command) => [fullName(command), section(command, deploy)] as const;
+  const deployCommands = commands.filter((command) => isAboutDeploys(command, deploy));
+  const core = new Map([
     ["global options", table(OPTION_HEADER, optionRows(program))],
-    ...commands.map((command) => [fullName(command), section(command, deploy)] as const),
+    ...commands.filter((command) => !deployCommands.includes(command)).map(regionOf),
     ["legacy aliases", table(["command", "meaning"], aliasRows)],
   ]);
+  return { core, deploys: new Map(deployCommands.map(regionOf)) };
+}
+
+/** The deploy commands are `keypair` and the commands that the help lists with `deploy`, except for `console`. */
+function isAboutDeploys(command: Command, deploy: Command): boolean {
+  if (command.parent !== deploy.parent) return isAboutDeploys(command.parent!, deploy);
+  return command.name() === "keypair" || (command.helpGroup() === deploy.helpGroup() && command.name() !== "console");
 }
 
 /** Lists the commands below a command, except the hidden ones and mere groups such as `kv`. */

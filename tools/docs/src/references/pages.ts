@@ -13,11 +13,12 @@ const apiDocument = () => openApiDocument("0.0.0") as unknown as OpenApiDocument
 
 /** The pages in docs that have generated regions, each with its generator. */
 export const PAGES: Readonly<Record<string, () => Regions>> = {
+  "deploys/cli.md": () => commandRegions().deploys,
+  "deploys/dister-yaml.md": () => deploySettingRegions(source("packages/deploy/src/settings/table.ts")),
   "reference/cli.md": () =>
-    new Map([...commandRegions(), ...exitCodeRegions(source("apps/cli/src/terminal/exit-code.ts"))]),
+    new Map([...commandRegions().core, ...exitCodeRegions(source("apps/cli/src/terminal/exit-code.ts"))]),
   "reference/compatibility.md": () => internalRegions(apiDocument()),
   "reference/configuration.md": nodeSettingRegions,
-  "deploys/dister-yaml.md": () => deploySettingRegions(source("packages/deploy/src/settings/table.ts")),
   "reference/errors.md": () => errorRegions(source("packages/types/src/base/errors.ts")),
   "reference/http-api.md": () => httpRegions(apiDocument()),
   "reference/limits.md": () => limitRegions(source("packages/types/src/base/limits.ts")),

@@ -1,4 +1,4 @@
-// The rules of `dister token create --run` and `--deploy`. docs/reference/access.md lists what they allow.
+// The rules of `dister token create --run` and `--deploy`. docs/deploys/access.md lists what they allow.
 
 import type { Rule } from "@dister/types/internal";
 

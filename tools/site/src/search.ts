@@ -24,11 +24,17 @@ const ABBREVIATIONS = new Map([
   ["var", "variable"],
 ]);
 
+const deployPages = (weight: number, names: readonly string[]) =>
+  names.map((name) => [`/docs/deploys/${name}.html`, weight] as const);
+
 /** The first matching prefix gives the weight of a page. Most readers want to use dister, and not to change it. */
 const PAGE_WEIGHTS: readonly (readonly [prefix: string, weight: number])[] = [
   ["/docs/guides/", 1],
   ["/docs/reference/", 0.8],
   ["/docs/glossary", 0.6],
+  ...deployPages(1, ["deploying", "daily-work", "rollouts", "rollbacks", "secrets", "outage", "from-pm2"]),
+  ...deployPages(0.8, ["cli", "dister-yaml", "exit-codes", "console", "access", "threat-model"]),
+  ...deployPages(0.6, ["glossary"]),
   ["/api/", 0.35],
   ["/", 0.45],
 ];

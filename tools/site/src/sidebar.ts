@@ -7,31 +7,39 @@ import { pageOf, ROOT } from "./pages.ts";
 
 type Token = ReturnType<MarkdownIt["parse"]>[number];
 
-const INDEX = "docs/README.md";
+interface Section {
+  readonly text: string;
+  readonly items: DefaultTheme.SidebarItem[];
+}
 
-/**
- * Reads the sidebar from the index of the documentation. Each heading of the second level is a section, with the links of its
- * lists. A list item that starts with a bold label is a collapsed group.
- */
+/** Reads the sidebar from the index of the documentation. Its section "Deploys" gets the index of deploys, as collapsed groups. */
 export function sidebar(): DefaultTheme.SidebarItem[] {
-  const blocks = new MarkdownIt().parse(readFileSync(join(ROOT, INDEX), "utf8"), {});
-  const sections: { text: string; items: DefaultTheme.SidebarItem[] }[] = [];
+  const sections = sectionsOf("docs/README.md");
+  const groups = sectionsOf("docs/deploys/README.md").map((section) => ({ ...section, collapsed: true }));
+  sections.find(({ text }) => text === "Deploys")!.items.push(...groups);
+  return sections;
+}
+
+/** Each heading of the second level is a section, with the links of its lists. A list item that starts with a bold label is a collapsed group. */
+function sectionsOf(file: string): Section[] {
+  const blocks = new MarkdownIt().parse(readFileSync(join(ROOT, file), "utf8"), {});
+  const sections: Section[] = [];
   for (const [index, { content, children }] of blocks.entries()) {
     if (children === null) continue;
     if (blocks[index - 1]?.tag === "h2") sections.push({ text: content, items: [] });
     if (blocks[index - 2]?.type !== "list_item_open") continue;
     const label = /^\*\*([^*]+):\*\*/.exec(content)?.[1];
-    const links = linksIn(children);
+    const links = linksIn(file, children);
     const items = label === undefined ? links : [{ text: label, collapsed: true, items: links }];
     sections.at(-1)?.items.push(...items);
   }
   return sections;
 }
 
-function linksIn(tokens: readonly Token[]): DefaultTheme.SidebarItem[] {
+function linksIn(file: string, tokens: readonly Token[]): DefaultTheme.SidebarItem[] {
   return tokens.flatMap((token, start) => {
     if (token.type !== "link_open") return [];
-    const { path, hash } = resolveLink(INDEX, token.attrGet("href")!);
+    const { path, hash } = resolveLink(file, token.attrGet("href")!);
     const page = pageOf(path);
     if (page === undefined) return [];
     const end = tokens.findIndex(({ type }, index) => index > start && type === "link_close");

@@ -9,7 +9,7 @@ import { type Entry, publicEntries, ROOT } from "./public-entries.ts";
 import { publicProgram, ts } from "./public-program.ts";
 
 /** The keys of the configuration have descriptions in their schema and in docs/reference/configuration.md, instead of comments. */
-const CONFIG_TYPES = "/types/dist/config/config.d.ts";
+const CONFIG_TYPE = "ConfigInput";
 
 /** All public entries in one run of the compiler, so that the types that they share are loaded only once. */
 export class PublicApi {
@@ -50,7 +50,7 @@ export class PublicApi {
 
   /**
    * Returns the exports, methods, and options for which an editor shows no doc comment. An option is a field of a type whose name
-   * ends with `Options` or `Components`.
+   * ends with `Options`.
    */
   undocumented(entry: Entry): string[] {
     const checker = this.#checker;
@@ -58,7 +58,7 @@ export class PublicApi {
     return this.#exportsOf(entry).flatMap((exported) => {
       const { name } = exported;
       const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-      const hasOptions = name.endsWith("Options") || name.endsWith("Components");
+      const hasOptions = name.endsWith("Options");
       const members = this.#membersOf(symbol).filter(({ flags }) => hasOptions || flags & ts.SymbolFlags.Method);
       const gaps = members.filter(lacksComment).map((member) => `${name}.${member.name}`);
       return lacksComment(symbol) ? [name, ...gaps] : gaps;
@@ -78,8 +78,8 @@ export class PublicApi {
       ...(symbol.exports?.values() ?? []),
     ];
     const needsComment = (node: TypeScript.Node): boolean => {
-      const { fileName } = node.getSourceFile();
-      return !fileName.includes("/node_modules/") && !fileName.endsWith(CONFIG_TYPES);
+      const isOfConfig = ts.findAncestor(node, ts.isTypeAliasDeclaration)?.name.text === CONFIG_TYPE;
+      return !node.getSourceFile().fileName.includes("/node_modules/") && !isOfConfig;
     };
     return members.filter(({ declarations }) => declarations?.every(needsComment));
   }

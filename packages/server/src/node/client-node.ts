@@ -90,8 +90,8 @@ export class ClientNode {
    * Prepares the node, but opens no port before `start`. The role of `self` must be `ROLE.client`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(given: ClientNodeOptions) {
-    const { components, options } = clientArguments(given);
+  constructor(options: ClientNodeOptions) {
+    const { components, settings } = clientArguments(options);
     const { self, identity, clock, scheduler, network, rng, logger, transport } = components;
     this.#components = components;
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
@@ -110,12 +110,12 @@ export class ClientNode {
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport: connections, others: { take: () => false }, clock });
     const { directory } = this;
-    this.discovery = this.#makeDiscovery(peers, options);
+    this.discovery = this.#makeDiscovery(peers, settings);
     this.#servers = new Servers(
       { directory, discovery: this.discovery, peers, clock, logger },
       {
         cluster: identity.current.followed?.cluster ?? "",
-        holdMs: options.holdMs ?? 4_000,
+        holdMs: settings.holdMs ?? 4_000,
         replaced: () => {
           heartbeat.reset();
           reads.reset();
@@ -126,7 +126,7 @@ export class ClientNode {
     const { heartbeat, forwarder, cache, reads } = clientCache(
       components,
       { servers, metrics: this.metrics, problems, directory, agent: () => this.agent, catalog: () => this.#catalog },
-      options,
+      settings,
     );
     this.#heartbeat = heartbeat;
     this.#cache = cache;
@@ -141,25 +141,29 @@ export class ClientNode {
       problems,
     });
     const { operations, metrics } = this;
-    const { audit, insecure } = options.api;
+    const { audit, insecure } = settings.api;
     const authorizer = clientAuthorizer({
-      isUnencrypted: options.isUnencrypted === true,
+      isUnencrypted: settings.isUnencrypted === true,
       hasTokens: () => heartbeat.hasTokens,
       nameOf: async (secret) => replyData(await forwarder.read("token.self", {}, { secret })).name,
     });
     const control = { authorizer, clock, audit, insecure };
-    const write = agentWrite(() => this.#dispatcher, accounts, options.agent?.token);
-    const { agent, relay } = clientAgent(components, { servers, forwarder, reads, control, write, heartbeat }, options);
+    const write = agentWrite(() => this.#dispatcher, accounts, settings.agent?.token);
+    const { agent, relay } = clientAgent(
+      components,
+      { servers, forwarder, reads, control, write, heartbeat },
+      settings,
+    );
     this.agent = agent;
     this.relay = relay;
     const parts = { reads, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) => {
-      const sent = options.isUnencrypted ? undefined : secret;
+      const sent = settings.isUnencrypted ? undefined : secret;
       this.#catalog = new ClientCatalog({ cache, reads, servers: () => this.usableServers, heartbeat, logger }, sent);
       return this.#catalog;
     };
-    const own = { agent, self, network, loopbackNames: options.checks?.loopbackNames ?? [] };
+    const own = { agent, self, network, loopbackNames: settings.checks?.loopbackNames ?? [] };
     this.#dispatcher = new Dispatcher({
       control,
       cluster: () => servers.cluster,
@@ -171,7 +175,7 @@ export class ClientNode {
       forward: async (call, sent) => forward(call, await withOwnAgent(own, call, sent)),
     });
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
-    this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+    this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, settings.api);
   }
 
   #makeDiscovery(peers: Peers, options: ClientSettings): Discovery {

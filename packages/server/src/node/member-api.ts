@@ -103,21 +103,13 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const { requiresTokens } = options.api;
   const { group } = identity.current;
+  const serviceReads = memberServiceReads(state, reads);
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, writes, claims, member, peers, clock }),
-    ...serviceHandlers({
-      state,
-      writes,
-      reads: memberServiceReads(state, reads),
-      watches,
-      propagation,
-      network,
-      rng,
-      clock,
-    }),
+    ...serviceHandlers({ state, reads: serviceReads, writes, watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),

@@ -112,12 +112,12 @@ export class MemberNode {
    * Prepares the node, but opens no port before `start`. The caller closes the components after `stop`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(given: MemberNodeOptions) {
-    const { components, options } = memberArguments(given);
-    raftOptions(options.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.
+  constructor(options: MemberNodeOptions) {
+    const { components, settings } = memberArguments(options);
+    raftOptions(settings.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.
     const { self, state, clock, transport, identity, network, rng, logger } = components;
     const member = this.#member;
-    this.accounts = new Accounts(clock, options.api);
+    this.accounts = new Accounts(clock, settings.api);
     const metrics = this.#makeMetrics(components);
     const peers = new Peers({
       rpc: components.rpc,
@@ -134,11 +134,11 @@ export class MemberNode {
     const watched = () => [...otherClusters.nodes.map(helloAddressOf), ...(identity.current.origin?.addresses ?? [])];
     const discovery = new Discovery(
       { self, directory, peers, network, clock, logger, member: asMember, watched },
-      { peers: options.peers, scan: options.scan ?? false, hasCluster: () => this.#starting !== null },
+      { peers: settings.peers, scan: settings.scan ?? false, hasCluster: () => this.#starting !== null },
     );
     this.components = components;
     this.metrics = metrics;
-    this.#options = options;
+    this.#options = settings;
     this.#peers = peers;
     this.#directory = directory;
     this.#discovery = discovery;
@@ -151,10 +151,10 @@ export class MemberNode {
       clock,
       logger,
     });
-    this.#duplicates = new DuplicateIdentityCheck({ self, directory, peers }, (error) => options.onFatal(error));
+    this.#duplicates = new DuplicateIdentityCheck({ self, directory, peers }, (error) => settings.onFatal(error));
     this.#formation = new Formation(
       { identity, self, directory, discovery, peers, host: components.host, clock, rng, logger },
-      { minNode: options.minNode, isInvited: options.isInvited, formed: () => this.#enterCluster() },
+      { minNode: settings.minNode, isInvited: settings.isInvited, formed: () => this.#enterCluster() },
     );
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => metrics.eventLoopDelayed(ms / 1_000) });
     this.#log = new InstrumentedLog(components.log, clock, (write) => {
@@ -166,13 +166,13 @@ export class MemberNode {
     const problems = memberProblemCollector(
       components,
       { member, peers, discovery, otherClusters, members: asMember.members, api: () => this.#api },
-      options,
+      settings,
     );
     this.#problems = problems;
     this.#api = memberApi(
       components,
       { member, peers, metrics, accounts: this.accounts, ...events, directory, discovery, otherClusters, problems },
-      options,
+      settings,
     );
     peers.serve({ ...this.#peerHandlers(), ...this.#api.peerHandlers });
     self.attach(components.log, state);

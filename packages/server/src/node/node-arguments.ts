@@ -131,21 +131,21 @@ const checkObservedAddress = optional(
   accepts.fields<ObservedAddress>({ host: accepts.string(0), named: checkBoolean }),
 );
 
-export function memberArguments(given: MemberNodeOptions): { components: NodeComponents; options: MemberSettings } {
+export function memberArguments(given: MemberNodeOptions): { components: NodeComponents; settings: MemberSettings } {
   checkMemberOptions("options", given);
   const { self, log, store, applicationRules, serviceMetrics } = given;
   if (self.role === ROLE.client) throw invalidArgument("options.self.role", self.role, "ROLE.server or ROLE.monitor");
   return {
     components: { ...sharedComponents(given), log, state: store, applicationRules, serviceMetrics },
-    options: { ...given, ...sharedOptions(given), gateway: withDefaults({}, given.gateway) },
+    settings: { ...given, ...sharedOptions(given), gateway: withDefaults({}, given.gateway) },
   };
 }
 
-export function clientArguments(given: ClientNodeOptions): { components: ClientComponents; options: ClientSettings } {
+export function clientArguments(given: ClientNodeOptions): { components: ClientComponents; settings: ClientSettings } {
   checkClientOptions("options", given);
   const { self, cacheBytes = CONFIG_DEFAULTS.Cache.bytes } = given;
   if (self.role !== ROLE.client) throw invalidArgument("options.self.role", self.role, "ROLE.client");
-  return { components: sharedComponents(given), options: { ...given, ...sharedOptions(given), cacheBytes } };
+  return { components: sharedComponents(given), settings: { ...given, ...sharedOptions(given), cacheBytes } };
 }
 
 /** Checks the arguments of `observe`. */

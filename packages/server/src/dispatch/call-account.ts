@@ -2,6 +2,7 @@ import type { QueueRoom } from "@dister/model/watches";
 import type { AccountName, Effect } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";
+import { isPending } from "./and-then.ts";
 
 /** Estimated memory of a call apart from its headers and body: its objects, promises, and timers. */
 export const CALL_BYTES = 6 * 1024;
@@ -79,7 +80,7 @@ export class CallAccount {
    * unidentified callers until the promise resolves.
    */
   open(name: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined {
-    if (name instanceof Promise) return this.#openLater(name, effect);
+    if (isPending(name)) return this.#openLater(name, effect);
     const { place } = this.#connection;
     this.#caller = name ?? this.#connection.key;
     this.#effect = effect;

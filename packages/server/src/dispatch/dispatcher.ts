@@ -2,7 +2,7 @@ import { type Clock, type ClusterId, DisterError, isDisterError, type Logger, ty
 import { type AccountName, type Caller, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import type { Metrics } from "../metrics/metrics.ts";
-import { andThen, type Soon } from "./and-then.ts";
+import { andThen, isPending, type Soon } from "./and-then.ts";
 import { Call, type Handlers } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
 import { fingerprintOf } from "./fingerprint.ts";
@@ -128,7 +128,7 @@ export class Dispatcher {
     if (handler === undefined) return andThen(receive(call), ({ sent }) => forward?.(call, sent));
 
     const reading = readInput(call, scheduler);
-    const input = reading instanceof Promise ? await reading : reading;
+    const input = isPending(reading) ? await reading : reading;
 
     const authorizing = this.#authorize(call, input);
     if (authorizing !== undefined) await authorizing;

@@ -11,6 +11,7 @@ import { KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/type
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import type { WebSocket } from "ws";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
+import { isPending } from "../dispatch/and-then.ts";
 import { CallAccount, type Connection, STALLED_MS } from "../dispatch/call-account.ts";
 import { compiled } from "../dispatch/compiled.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
@@ -134,7 +135,7 @@ export class SocketSession {
         while (this.#isWindowFull) await this.#paused(new Promise<void>((resolve) => (this.#working.ended = resolve)));
         if (scheduler.isBusy) await this.#paused(scheduler.next(this.#account));
         const identifying = text.length > LIMITS.socketAuthBytesMax ? dispatcher.identify(this.#caller) : undefined;
-        if (identifying instanceof Promise) await this.#paused(identifying);
+        if (isPending(identifying)) await this.#paused(identifying);
         if (!this.#isEnded) this.#start(parseJson(text, KEYS_BODY), text);
       } catch (error) {
         this.#refuse(JSON.parse(FIRST_ID.exec(text)?.[1] ?? "null"), error);

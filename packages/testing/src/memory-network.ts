@@ -1,5 +1,5 @@
 import type { Clock, NodeId, NodeInfo, PeerAddress, Rng } from "@dister/types";
-import { checkFields, checkObject } from "@dister/types/internal/arguments";
+import { accepts } from "@dister/types/internal/arguments";
 import { type MemoryLane, MemoryPeer, type MemoryWires } from "./memory-peer.ts";
 
 /** Behavior of one direction between two nodes. */
@@ -27,6 +27,18 @@ export interface MemoryNetworkOptions extends Partial<LinkBehavior> {
   readonly reconnectMs?: number;
 }
 
+const amount = accepts.optional(accepts.number());
+
+const checkOptions = accepts.fields<MemoryNetworkOptions>({
+  clock: accepts.methods("nowMs", "setTimer"),
+  rng: accepts.methods("next"),
+  reconnectMs: amount,
+  delayMsMin: amount,
+  delayMsMax: amount,
+  dropRate: amount,
+  doubleRate: amount,
+});
+
 const QUIET: LinkBehavior = Object.freeze({ delayMsMin: 0, delayMsMax: 1, dropRate: 0, doubleRate: 0 });
 
 /**
@@ -47,12 +59,10 @@ export class MemoryNetwork implements MemoryWires {
   readonly #busyUntil = new Map<string, number>();
   readonly #members = new Map<NodeId, MemoryPeer>();
 
-  /** @throws DisterError `DISTER_ERR_INVALID` for an unknown option, and without `clock` or `rng`. */
+  /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
   constructor(options: MemoryNetworkOptions) {
-    checkFields("options", options, ["clock", "rng", "reconnectMs", ...Object.keys(QUIET)]);
+    checkOptions("options", options);
     const { clock, rng, reconnectMs = 50, ...behavior } = options;
-    checkObject("options.clock", clock);
-    checkObject("options.rng", rng);
     this.clock = clock;
     this.#rng = rng;
     this.reconnectMs = reconnectMs;

@@ -1,4 +1,5 @@
 import type { Rng } from "@dister/types";
+import { checkNumber } from "@dister/types/internal/arguments";
 
 /** Reproducible random numbers from a seed (Mulberry32, which has 32 bits of state). */
 export class SeededRng implements Rng {
@@ -6,6 +7,7 @@ export class SeededRng implements Rng {
 
   /** @param seed - any integer; equal seeds give equal sequences. */
   constructor(seed: number) {
+    checkNumber("seed", seed, -Number.MAX_VALUE, Number.MAX_VALUE);
     this.#state = (seed ^ 0x9e3779b9) >>> 0;
   }
 

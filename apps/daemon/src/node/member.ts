@@ -1,5 +1,5 @@
-// Starts a server or monitor. A client node does not load this file, and therefore loads neither Raft, nor the log, nor the
-// store.
+// Starts a server or monitor. A client node does not load this file. In the bundle of `disterd`, it therefore loads neither Raft,
+// nor the log, nor the store.
 import { join } from "node:path";
 import { openLog } from "@dister/log";
 import { FileWatch } from "@dister/log/internal";

@@ -27,7 +27,7 @@ import {
   type Ports,
   ROLE,
 } from "@dister/types";
-import { guardedLogger } from "@dister/types/internal/arguments";
+import { CONTRACT_CHECKS, checkObject, guardedLogger } from "@dister/types/internal/arguments";
 import { assertNodeVersion } from "@dister/types/internal/platform";
 import { ConfigSchema, parseOrThrow } from "@dister/types/internal/schemas";
 import { sleep } from "@dister/types/internal/timers";
@@ -122,7 +122,10 @@ export interface CreateNodeOptions extends ConfigInput {
  * await node.stop();
  * ```
  */
-export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
+export async function createNode(options: CreateNodeOptions = {}): Promise<RunningNode> {
+  checkObject("options", options);
+  const { logger = NO_LOGGER, audit, ...keys } = options;
+  CONTRACT_CHECKS.logger("options.logger", logger);
   const config = parseOrThrow(ConfigSchema, keys, "config");
   const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && config.MinNode <= 1;
   const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, {

@@ -101,11 +101,41 @@ const CLIENT_OPTIONS = [
   "platform",
 ] as const;
 
+const PLATFORM_PARTS = [
+  "clock",
+  "rng",
+  "env",
+  "fetch",
+  "showsRedirects",
+  "programName",
+  "uniqueId",
+  "afterTurn",
+  "keepAlive",
+  "openSocket",
+  "socketAgent",
+  "localTrustFile",
+  "verifiedFetch",
+  "readFile",
+  "fileNameOf",
+  "writeFile",
+  "localAddress",
+  "ownAddresses",
+  "onStopSignal",
+  "clusterWorker",
+  "onBodyEnd",
+  "warn",
+  "supervision",
+  "enclosingLocks",
+] as const;
+
 const TIMER_MS_MAX = 2_147_483_647;
 
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
 export function resolveSettings(options: ClientOptions, platform: Platform): Settings {
   assertOptions(options, CLIENT_OPTIONS);
+  if (options.platform !== undefined) assertOptions(options.platform, PLATFORM_PARTS);
+  for (const name of ["fetch", "onError"] as const)
+    if (options[name] !== undefined) assertFunction(options[name], name);
   const { transport = options.fetch ? "http" : "websocket", onError } = options;
   if (transport !== "websocket" && transport !== "http") throw invalid("transport", transport, "websocket or http");
   const nodes = checkedUrls(options.urls, platform).map((url) => accessTo(url, options, platform));
@@ -137,6 +167,8 @@ function accessTo(given: string, { caFile, fetch }: ClientOptions, platform: Pla
 function checkedUrls(given: ClientOptions["urls"], { env }: Platform): string[] {
   const list = given ?? (env["DISTER_URL"] || DEFAULTS.urls);
   const urls = typeof list === "string" ? list.split(",") : list;
+  if (!Array.isArray(urls) || urls.some((url) => typeof url !== "string"))
+    throw invalid("urls", typeof given, "a string, or an array of strings");
   if (urls.length === 0) throw invalid("urls", "an empty list", "at least one address");
   return urls.map((url, position) => baseUrl(url, given === undefined ? "DISTER_URL" : `urls.${position}`));
 }
@@ -151,6 +183,8 @@ function programName(name: string | undefined, platform: Platform): string {
 
 function checkedTokenSource(options: ClientOptions, urls: readonly string[], platform: Platform): TokenSource {
   const { token = tokenFromEnvironment(platform), insecure = platform.env["DISTER_INSECURE"] === "true" } = options;
+  if (typeof token !== "string" && typeof token !== "function")
+    throw invalid("token", typeof token, "a string, or a function that returns one");
   const exposed = urls.find((url) => !insecure && url.startsWith("http:") && !isLoopback(new URL(url).hostname));
   return () => {
     const secret = typeof token === "string" ? token : token();

@@ -1,6 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { BlockList, isIP, type LookupFunction } from "node:net";
 import { isOwnMachine } from "@dister/types/internal/addresses";
+import { accepts, checkString } from "@dister/types/internal/arguments";
 import { CannotRun } from "./cannot-run.ts";
 
 /** Decides whether a connection is allowed, by its resolved address and by the host in the definition of the check. */
@@ -55,6 +56,7 @@ function isIn(list: BlockList, address: string): boolean {
  *   may connect to all addresses of that name.
  */
 export function allowTargets(targets: readonly string[]): AllowAddress {
+  accepts.arrayOf(checkString)("targets", targets);
   const networks = new BlockList();
   const names = new Set<string>();
   for (const target of targets) {

@@ -1,8 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { isAbsolute } from "node:path";
+import { accepts, checkBoolean, checkOneOf, invalidArgument } from "@dister/types/internal/arguments";
 import {
+  ANY_TEXT,
   type Finish,
   OUTPUT_CHARS_MAX,
+  PROBE_CHECKS,
   type ProbeOptions,
   type ProbeResult,
   reasonOf,
@@ -41,12 +44,21 @@ const COMMAND_NOT_RUN = [126, 127];
 /** The complete environment of a script that is not trusted: nothing is inherited from this process. */
 const ENVIRONMENT = Object.freeze({ PATH: "/usr/local/bin:/usr/bin:/bin", LANG: "C.UTF-8" });
 
+const checkOptions = accepts.fields<CustomProbeOptions>({
+  script: ANY_TEXT,
+  allowed: checkAllowed,
+  result: accepts.optional((field, value) => checkOneOf(field, value, ["exit-code"])),
+  isTrusted: accepts.optional(checkBoolean),
+  ...PROBE_CHECKS,
+});
+
 /**
  * Runs an allowed executable: ok if it prints `1` and only white space around it, unless `result` is set. It runs as
  * the user of this process, in `/`, without input. At its end or timeout, the rest of its process group is killed.
  */
-export function customProbe(options: CustomProbeOptions): Promise<ProbeResult> {
-  return runProbe(options, ["script", "allowed", "result", "isTrusted"], (finish) => {
+export async function customProbe(options: CustomProbeOptions): Promise<ProbeResult> {
+  checkOptions("options", options);
+  return runProbe(options, (finish) => {
     const argv = argvOf(options.script);
     const refused = argv === undefined ? "script: not a list of words" : notAllowedReason(argv[0], options.allowed);
     if (argv === undefined || refused !== undefined) {
@@ -157,4 +169,11 @@ function killGroup(child: ChildProcess): void {
   } catch {
     // No process is left.
   }
+}
+
+/** Refuses a single path, which would allow every path that is a part of it. */
+function checkAllowed(field: string, value: unknown): void {
+  if (Array.isArray(value)) accepts.arrayOf(ANY_TEXT)(field, value);
+  else if (value !== "off" && value !== "any")
+    throw invalidArgument(field, value, '"off", "any", or an array of paths');
 }

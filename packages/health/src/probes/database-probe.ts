@@ -1,5 +1,6 @@
-import { DriverSocket, HOST_NAMES, type HostOptions } from "./driver-socket.ts";
-import { type Finish, failureOf, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { accepts } from "@dister/types/internal/arguments";
+import { DriverSocket, HOST_CHECKS, type HostOptions } from "./driver-socket.ts";
+import { ANY_TEXT, type Finish, failureOf, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
 /** The login of {@link mysqlProbe} and {@link pgsqlProbe}. Nothing is taken from the environment or from `~/.pgpass`. */
 export interface DatabaseProbeOptions extends HostOptions {
@@ -18,9 +19,17 @@ export interface DatabaseProbeOptions extends HostOptions {
  */
 type StartCheck = (options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish) => Promise<() => boolean>;
 
+const checkOptions = accepts.fields<DatabaseProbeOptions>({
+  user: ANY_TEXT,
+  pass: accepts.optional(ANY_TEXT),
+  database: accepts.optional(ANY_TEXT),
+  ...HOST_CHECKS,
+});
+
 /** Logs in to a database and runs `select 1`. */
-export function databaseProbe(start: StartCheck, options: DatabaseProbeOptions): Promise<ProbeResult> {
-  return runProbe(options, [...HOST_NAMES, "user", "pass", "database"], (finish) => {
+export async function databaseProbe(start: StartCheck, options: DatabaseProbeOptions): Promise<ProbeResult> {
+  checkOptions("options", options);
+  return runProbe(options, (finish) => {
     const socket = new DriverSocket(options, finish);
     let endSession = (): boolean => false;
     start(options, socket, finish).then(

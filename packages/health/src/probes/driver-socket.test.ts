@@ -5,7 +5,7 @@ import { failureOf, reasonOf, runProbe } from "./probe.ts";
 const missing = "not-there-at-all";
 
 test("a missing driver keeps a check from running, and the output names the package to install", async () => {
-  const result = await runProbe({ timeoutMs: 10_000 }, [], (finish) => {
+  const result = await runProbe({ timeoutMs: 10_000 }, (finish) => {
     driver("mysql2", () => import(missing)).catch((error: unknown) =>
       finish(failureOf(error, { hasConnected: false }), reasonOf(error)),
     );

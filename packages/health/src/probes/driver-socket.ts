@@ -1,9 +1,10 @@
 import { isIP, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
+import { accepts, checkBoolean } from "@dister/types/internal/arguments";
 import { guardedLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
-import { type Finish, failureOf, type ProbeOptions, reasonOf } from "./probe.ts";
+import { ANY_NUMBER, ANY_TEXT, type Finish, failureOf, PROBE_CHECKS, type ProbeOptions, reasonOf } from "./probe.ts";
 
 /** Limit of the bytes that a target sends in one check; a login and the reply to `select 1` take less than 4 KiB. */
 export const TARGET_BYTES_MAX = 256 * 1024;
@@ -27,8 +28,13 @@ export function certificateName({ host, tls }: Pick<HostOptions, "host" | "tls">
   return typeof tls === "string" ? tls : host;
 }
 
-/** The fields that {@link HostOptions} adds. */
-export const HOST_NAMES = ["host", "port", "tls"] as const;
+/** The checks of {@link HostOptions}. */
+export const HOST_CHECKS = {
+  host: ANY_TEXT,
+  port: ANY_NUMBER,
+  tls: accepts.optional((field, value) => (typeof value === "string" ? undefined : checkBoolean(field, value))),
+  ...PROBE_CHECKS,
+};
 
 /**
  * A socket that connects only to the probe's target, and limits the bytes that it receives. A driver can be given it before it is

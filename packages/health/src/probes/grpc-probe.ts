@@ -1,10 +1,11 @@
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
 import { isIPv6, type Socket } from "node:net";
 import { Duplex } from "node:stream";
+import { accepts } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
-import { HOST_NAMES, type HostOptions, usesTls } from "./driver-socket.ts";
+import { HOST_CHECKS, type HostOptions, usesTls } from "./driver-socket.ts";
 import { grpcHealthRequest, readGrpcHealthReply } from "./grpc-health.ts";
-import { type Finish, failureOf, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { ANY_TEXT, type Finish, failureOf, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
 /** The target of {@link grpcProbe}. Without `tls`, the probe uses HTTP/2 in plain text. */
 export interface GrpcProbeOptions extends HostOptions {
@@ -15,9 +16,12 @@ export interface GrpcProbeOptions extends HostOptions {
 /** Limit of a reply; a valid one has 7 bytes. */
 const REPLY_BYTES_MAX = 1_024;
 
+const checkOptions = accepts.fields<GrpcProbeOptions>({ service: accepts.optional(ANY_TEXT), ...HOST_CHECKS });
+
 /** Calls the standard health service, `grpc.health.v1.Health/Check`: ok if the status is SERVING. */
-export function grpcProbe(options: GrpcProbeOptions): Promise<ProbeResult> {
-  return runProbe(options, [...HOST_NAMES, "service"], (finish) => {
+export async function grpcProbe(options: GrpcProbeOptions): Promise<ProbeResult> {
+  checkOptions("options", options);
+  return runProbe(options, (finish) => {
     let session: ClientHttp2Session | undefined;
     const onOpen = (socket: Socket): void => {
       session = checkHealth(socket, options, finish);

@@ -2,6 +2,7 @@ import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { type Clock, DisterError } from "@dister/types";
 import { parseCheckHeaders, parseExpectedStatus } from "@dister/types/internal";
+import { accepts, checkBoolean } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { allowAddress, guardedLookup } from "./address-guard.ts";
 import {
@@ -14,10 +15,13 @@ import {
   withoutBrackets,
 } from "./http-request.ts";
 import {
+  ANY_NUMBER,
+  ANY_TEXT,
   type Finish,
   failureOf,
   OUTPUT_CHARS_MAX,
   oneLine,
+  PROBE_CHECKS,
   type ProbeOptions,
   type ProbeResult,
   reasonOf,
@@ -70,17 +74,18 @@ export const REST_BYTES_MAX = 16 * 1024 * 1024;
 /** Milliseconds without data after which the rest of a response is no longer read. An event stream, for example, never ends. */
 const REST_IDLE_MS = 1_000;
 
-const HTTP_NAMES = [
-  "url",
-  "method",
-  "headers",
-  "body",
-  "redirects",
-  "expect",
-  "contains",
-  "equals",
-  "showsBody",
-] as const;
+const checkOptions = accepts.fields<HttpProbeOptions>({
+  url: ANY_TEXT,
+  method: accepts.optional(ANY_TEXT),
+  headers: accepts.optional(ANY_TEXT),
+  body: accepts.optional(ANY_TEXT),
+  expect: accepts.optional(ANY_TEXT),
+  contains: accepts.optional(ANY_TEXT),
+  equals: accepts.optional(ANY_TEXT),
+  redirects: accepts.optional(ANY_NUMBER),
+  showsBody: accepts.optional(checkBoolean),
+  ...PROBE_CHECKS,
+});
 
 /**
  * Checks a target with an HTTP request. The check succeeds if the status is an expected one, and the body (or its first
@@ -92,11 +97,12 @@ const HTTP_NAMES = [
  * ```
  */
 export async function httpProbe(options: HttpProbeOptions): Promise<ProbeResult> {
+  checkOptions("options", options);
   const expectation = expectationOf(options);
   const headers = read("headers", options.headers ?? "", parseCheckHeaders);
   const { method = "GET", body, redirects = 0, allow = allowAddress } = options;
   let rejection: Rejection | undefined;
-  const result = await runProbe(options, HTTP_NAMES, (finish) => {
+  const result = await runProbe(options, (finish) => {
     const closers: (() => void)[] = [];
     let isEnded = false;
     const send = (request: HttpRequest): void => {
@@ -172,7 +178,7 @@ function exchange(
   const reader = new ResponseReader(request.method, {
     ...handler,
     onStatus(status, location) {
-      const isFollowed = options.redirects && REDIRECT_STATUSES.includes(status) && !accepts(expectation, status);
+      const isFollowed = options.redirects && REDIRECT_STATUSES.includes(status) && !isExpected(expectation, status);
       if (isFollowed && location !== undefined) end("redirected", () => follow(status, location));
       else handler.onStatus(status, location);
     },
@@ -266,7 +272,7 @@ function expectationOf({ expect, contains, equals }: HttpProbeOptions): Expectat
   return { statuses, mismatch, warningStatus: expect === undefined || expect === "2xx" ? 429 : null };
 }
 
-function accepts({ statuses }: Expectation, status: number): boolean {
+function isExpected({ statuses }: Expectation, status: number): boolean {
   return statuses.some(([first, last]) => status >= first && status <= last);
 }
 
@@ -297,7 +303,7 @@ function evaluator(expectation: Expectation, finish: Finish, onRejected: Exchang
   return {
     onStatus(status) {
       output = `status ${status}`;
-      if (accepts(expectation, status)) return;
+      if (isExpected(expectation, status)) return;
       if (status === warningStatus) return finish("warning", output);
       rejectedStatus = status;
       if (onRejected === undefined) end(false);

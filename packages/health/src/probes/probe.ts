@@ -1,6 +1,15 @@
 import type { SecureContext } from "node:tls";
 import { type Clock, DisterError, LIMITS } from "@dister/types";
-import { checkFields, TIMER_MS_MAX } from "@dister/types/internal/arguments";
+import {
+  type ArgumentCheck,
+  accepts,
+  checkBoolean,
+  checkFunction,
+  checkObject,
+  describeValue,
+  invalidArgument,
+  TIMER_MS_MAX,
+} from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import type { AllowAddress, NameLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
@@ -65,7 +74,28 @@ export interface ProbeOptions {
 /** Maximum length of `output`. */
 export const OUTPUT_CHARS_MAX = LIMITS.checkOutputCharsMax;
 
-const COMMON_NAMES = ["timeoutMs", "signal", "allow", "secureContext", "verify", "clock", "lookup"];
+const { optional } = accepts;
+
+/** The checks of {@link ProbeOptions}. Those of a probe only test types: a text or a port that cannot be used is a result. */
+export const PROBE_CHECKS = {
+  timeoutMs: checkTimeout,
+  signal: optional(accepts.methods("addEventListener", "removeEventListener")),
+  allow: optional(checkFunction),
+  secureContext: optional(checkObject),
+  verify: optional(checkBoolean),
+  clock: optional(accepts.methods("nowMs", "setTimer")),
+  lookup: optional(checkFunction),
+};
+export const ANY_TEXT = accepts.string(0);
+export const ANY_NUMBER: ArgumentCheck = (field, value) => {
+  if (typeof value !== "number") throw invalidArgument(field, value, "a number");
+};
+
+function checkTimeout(_field: string, timeoutMs: unknown): void {
+  if (typeof timeoutMs === "number" && timeoutMs >= 1 && timeoutMs <= TIMER_MS_MAX) return;
+  const allowed = `milliseconds from 1 to ${TIMER_MS_MAX}`;
+  throw new DisterError("DISTER_ERR_INVALID", { field: "timeoutMs", got: describeValue(timeoutMs), allowed });
+}
 
 export type Verdict = "passed" | "warning" | ProbeFailure;
 
@@ -75,21 +105,11 @@ export type Finish = (verdict: Verdict, output: string, status?: number) => void
 /**
  * Runs a probe within its limits. The promise settles within `timeoutMs`, immediately on abort, and never rejects
  * because of the target.
- * @param ownNames - the options of this kind of probe, besides those of every probe.
+ * @param options - options that the probe has checked.
  * @param begin - starts the work and returns a function that cleans up, which is called exactly once.
- * @throws DisterError `DISTER_ERR_INVALID` for an unknown option, or a `timeoutMs` out of range.
  */
-export async function runProbe<Options extends ProbeOptions>(
-  options: Options,
-  ownNames: readonly (keyof Options & string)[],
-  begin: (finish: Finish) => () => void,
-): Promise<ProbeResult> {
-  checkFields("options", options, [...ownNames, ...COMMON_NAMES]);
+export async function runProbe(options: ProbeOptions, begin: (finish: Finish) => () => void): Promise<ProbeResult> {
   const { timeoutMs, signal, clock = systemClock } = options;
-  if (!(timeoutMs >= 1 && timeoutMs <= TIMER_MS_MAX)) {
-    const allowed = `milliseconds from 1 to ${TIMER_MS_MAX}`;
-    throw new DisterError("DISTER_ERR_INVALID", { field: "timeoutMs", got: String(timeoutMs), allowed });
-  }
   const startMs = clock.nowMs();
   let cleanUp = (): void => {};
   // `Promise.withResolvers` is avoided, because Node.js 20 lacks it.

@@ -1,7 +1,8 @@
 import type { Socket } from "node:net";
+import { accepts } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
-import { HOST_NAMES, type HostOptions } from "./driver-socket.ts";
-import { type Finish, type ProbeResult, runProbe } from "./probe.ts";
+import { HOST_CHECKS, type HostOptions } from "./driver-socket.ts";
+import { ANY_TEXT, type Finish, type ProbeResult, runProbe } from "./probe.ts";
 
 /** The target of {@link redisProbe}. With neither `user` nor `pass`, the probe sends no `AUTH`. */
 export interface RedisProbeOptions extends HostOptions {
@@ -19,9 +20,16 @@ const KNOWN_ERRORS = new Set(
   "BUSY CLUSTERDOWN DENIED ERR LOADING MASTERDOWN MISCONF NOAUTH NOPERM READONLY WRONGPASS".split(" "),
 );
 
+const checkOptions = accepts.fields<RedisProbeOptions>({
+  user: accepts.optional(ANY_TEXT),
+  pass: accepts.optional(ANY_TEXT),
+  ...HOST_CHECKS,
+});
+
 /** Logs in if there is a user or a password, and sends PING: ok if the reply is PONG. */
-export function redisProbe(options: RedisProbeOptions): Promise<ProbeResult> {
-  return runProbe(options, [...HOST_NAMES, "user", "pass"], (finish) => {
+export async function redisProbe(options: RedisProbeOptions): Promise<ProbeResult> {
+  checkOptions("options", options);
+  return runProbe(options, (finish) => {
     const { user, pass } = options;
     const credentials = user === undefined ? [pass ?? []].flat() : [user, pass ?? ""];
     const login = credentials.length === 0 ? [] : [command("AUTH", ...credentials)];

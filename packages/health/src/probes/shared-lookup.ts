@@ -1,5 +1,5 @@
 import type { Clock } from "@dister/types";
-import { checkFields } from "@dister/types/internal/arguments";
+import { accepts, checkFunction } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { type NameLookup, systemLookup } from "./address-guard.ts";
 
@@ -10,6 +10,11 @@ export interface SharedLookupOptions {
   /** Measures whether a lookup has timed out. Default: the clock of the system. */
   readonly clock?: Pick<Clock, "nowMs">;
 }
+
+const checkOptions = accepts.fields<SharedLookupOptions>({
+  lookup: accepts.optional(checkFunction),
+  clock: accepts.optional(accepts.methods("nowMs")),
+});
 
 /** A lookup that takes longer than this to fail counts as timed out. A name that does not exist is reported faster. */
 const TIMEOUT_MS = 1_000;
@@ -22,7 +27,7 @@ const TIMEOUT_MS = 1_000;
  * leaves capacity for the others.
  */
 export function sharedLookup(options: SharedLookupOptions = {}): NameLookup {
-  checkFields("options", options, ["lookup", "clock"]);
+  checkOptions("options", options);
   const { lookup = systemLookup, clock = systemClock } = options;
   const pending = new Map<string, ReturnType<NameLookup>>();
   const timedOut = new Set<string>();

@@ -1,9 +1,12 @@
+import { accepts } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
-import { HOST_NAMES, type HostOptions } from "./driver-socket.ts";
+import { HOST_CHECKS, type HostOptions } from "./driver-socket.ts";
 import { type ProbeResult, runProbe } from "./probe.ts";
 
 /** The target of {@link tcpProbe}. With `tls`, the handshake must succeed too. */
 export type TcpProbeOptions = HostOptions;
+
+const checkOptions = accepts.fields<TcpProbeOptions>(HOST_CHECKS);
 
 /**
  * Connects and closes without sending data: ok if the connection opens and, with `tls`, the certificate is valid.
@@ -12,8 +15,9 @@ export type TcpProbeOptions = HostOptions;
  * const { ok, failure, latencyMs } = await tcpProbe({ host: "127.0.0.1", port: 5432, timeoutMs: 2_000 });
  * ```
  */
-export function tcpProbe(options: TcpProbeOptions): Promise<ProbeResult> {
-  return runProbe(options, HOST_NAMES, (finish) =>
+export async function tcpProbe(options: TcpProbeOptions): Promise<ProbeResult> {
+  checkOptions("options", options);
+  return runProbe(options, (finish) =>
     openConnection(options, finish, { onOpen: () => finish("passed", "connected") }),
   );
 }

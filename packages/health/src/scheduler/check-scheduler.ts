@@ -1,7 +1,7 @@
 import { type Clock, DisterError, LIMITS, type Logger, type Rng, STATUS, type Status, type Timer } from "@dister/types";
 import { accepts, CONTRACT_CHECKS, checkFunction, guardedLogger } from "@dister/types/internal/arguments";
 import { systemClock, systemRng } from "@dister/types/system";
-import type { ProbeResult } from "../probes/probe.ts";
+import { ANY_NUMBER, type ProbeResult } from "../probes/probe.ts";
 import { CheckQueue, type QueuedCheck } from "./check-queue.ts";
 import {
   assertTargets,
@@ -52,7 +52,7 @@ export interface CheckSchedulerOptions<T extends CheckTarget> extends CheckSched
 const { optional } = accepts;
 const callback = optional(checkFunction);
 /** `schedulerOptions` checks the ranges. */
-const number = optional(accepts.number(Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY));
+const number = optional(ANY_NUMBER);
 
 const checkOptions = accepts.fields<CheckSchedulerOptions<CheckTarget>>({
   prober: checkFunction,

@@ -1,5 +1,5 @@
 import { DisterError, STATUS, type Status } from "@dister/types";
-import { checkFields } from "@dister/types/internal/arguments";
+import { checkFields, invalidArgument } from "@dister/types/internal/arguments";
 
 /** Number of consecutive results that change a status. */
 export interface RiseFallOptions {
@@ -28,12 +28,15 @@ export class RiseFall {
   /** The latest run of consecutive results that contradict the current status: the status that they indicate, and their number. */
   #against: { status: Status; count: number } = { status: STATUS.dead, count: 0 };
 
-  /** @throws DisterError `DISTER_ERR_INVALID` if `rise` or `fall` is not a whole number from 1. */
+  /** @throws DisterError `DISTER_ERR_INVALID` if `rise` or `fall` is not a whole number from 1, or `initial` is no status. */
   constructor(options: RiseFallOptions) {
     checkFields("options", options, ["rise", "fall", "initial"]);
     this.#rise = countOf("rise", options.rise);
     this.#fall = countOf("fall", options.fall);
-    this.#status = options.initial;
+    const { initial } = options;
+    if (initial !== null && initial !== STATUS.alive && initial !== STATUS.dead)
+      throw invalidArgument("initial", initial, "1 (alive), 0 (dead), or null (unknown)");
+    this.#status = initial;
   }
 
   /** Null if there was no initial status and no decision yet. */

@@ -52,13 +52,16 @@ const { optional } = accepts;
 const checkOptions = accepts.fields<ReplicaOptions<unknown>>({
   address: parseAddress,
   bootstrap: optional(accepts.arrayOf(parseAddress)),
-  storage: accepts.having({
-    fileSystem: CONTRACT_CHECKS.fileSystem,
-    directory: checkString,
-    openLog: checkFunction,
-    watch: accepts.optional(checkFunction),
-  }),
-  network: accepts.methods("listen"),
+  storage: accepts.resultOf(
+    "diskStorage(directory) of @dister/log",
+    accepts.having({
+      fileSystem: CONTRACT_CHECKS.fileSystem,
+      directory: checkString,
+      openLog: checkFunction,
+      watch: accepts.optional(checkFunction),
+    }),
+  ),
+  network: accepts.resultOf("tcpNetwork({ secret }) of @dister/wire", accepts.methods("listen")),
   stateMachine: accepts.having({
     apply: checkFunction,
     snapshot: checkFunction,

@@ -1,5 +1,5 @@
 // Checks the arguments of `MemberNode` and `ClientNode`, and adds their defaults. Everything here throws
-// `DISTER_ERR_INVALID`. A client node loads this file, so it must not import Raft or the state machine.
+// `DISTER_ERR_INVALID`. In `disterd`, a client node loads this file, so it must not import Raft or the state machine.
 
 import { TurnScheduler } from "@dister/model/scheduling";
 import { NO_LOGGER, type ObservedAddress, ROLE } from "@dister/types";
@@ -45,9 +45,9 @@ const strings = accepts.arrayOf(checkString);
 
 const SHARED_OPTIONS = {
   identity: checkIdentityFile,
-  self: accepts.methods("info", "attach", "setPorts"),
-  transport: CONTRACT_CHECKS.transport,
-  rpc: CONTRACT_CHECKS.rpc,
+  self: accepts.resultOf("new Self({ identity })", accepts.methods("info", "attach", "setPorts")),
+  transport: accepts.resultOf("TcpPeers.listen({ self }) of @dister/wire", CONTRACT_CHECKS.transport),
+  rpc: accepts.resultOf("TcpPeers.listen({ self }) of @dister/wire", CONTRACT_CHECKS.rpc),
   network: optional(checkNetwork),
   clock: optional(CONTRACT_CHECKS.clock),
   scheduler: optional(accepts.methods("next")),
@@ -110,8 +110,11 @@ const checkClientOptions = accepts.fields<ClientNodeOptions>({
 });
 
 const checkMemberOptions = accepts.fields<MemberNodeOptions>({
-  log: CONTRACT_CHECKS.log,
-  store: accepts.methods("applied", "apply", "checkpoint", "services", "onChange"),
+  log: accepts.resultOf("identity.openLog(openLog), with openLog of @dister/log", CONTRACT_CHECKS.log),
+  store: accepts.resultOf(
+    "openStore({ path }) of @dister/store",
+    accepts.methods("applied", "apply", "checkpoint", "services", "onChange"),
+  ),
   ...SHARED_OPTIONS,
   applicationRules: optional(accepts.methods("impliedRules", "grantedNames", "confinedRights")),
   serviceMetrics: optional(accepts.arrayOf(accepts.methods("samples"))),

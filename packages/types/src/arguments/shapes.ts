@@ -8,6 +8,7 @@ import {
   checkObject,
   checkString,
 } from "../base/arguments.ts";
+import { DisterError, isDisterError } from "../base/errors.ts";
 
 /** Throws `DISTER_ERR_INVALID` with the name `field` if `value` is wrong. */
 export type ArgumentCheck = (field: string, value: unknown) => void;
@@ -31,6 +32,19 @@ export const accepts = Object.freeze({
       checkObject(field, value);
       for (const [name, check] of Object.entries(checks))
         check(`${field}.${name}`, (value as Record<string, unknown>)[name]);
+    };
+  },
+  /** A part that a function of ours makes. An error then names that function, such as "diskStorage(directory) of @dister/log". */
+  resultOf(maker: string, check: ArgumentCheck): ArgumentCheck {
+    return (field, value) => {
+      try {
+        check(field, value);
+      } catch (error) {
+        if (!isDisterError(error, "DISTER_ERR_INVALID")) throw error;
+        throw new DisterError(error.code, error.details, {
+          message: `${error.message}. ${field} can be the result of ${maker}`,
+        });
+      }
     };
   },
   optional(check: ArgumentCheck): ArgumentCheck {

@@ -97,7 +97,7 @@ const checkOptions = accepts.fields<TcpPeersOptions>({
   ...NETWORK_CHECKS,
   ports: optional(checkPorts),
   clientSecret: optional(checkSecret),
-  self: (field, value) => checkObject(field, infoOf(value as TcpPeersOptions["self"])),
+  self: checkSelf,
   onInfo: optional(checkFunction),
   connectionsMax: optional(accepts.integer(1)),
   clientsMax: optional(accepts.integer(0)),
@@ -180,6 +180,12 @@ function withLastResult<T>(name: string, logger: Logger, read: () => T): () => T
 
 function infoOf(self: TcpPeersOptions["self"]): SelfInfo {
   return typeof self === "function" ? self() : self;
+}
+
+function checkSelf(field: string, value: unknown): void {
+  const info: unknown = infoOf(value as TcpPeersOptions["self"]);
+  if (typeof info !== "object") throw invalidArgument(field, info, 'an object such as { id: "00000000000000A1" }');
+  checkObject(field, info);
 }
 
 function secretsOf(keys: TcpPeersOptions["secret"] = []): Secret[] {

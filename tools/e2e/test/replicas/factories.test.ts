@@ -65,6 +65,23 @@ test.each(Object.entries(FACTORIES))("%s refuses a misspelled option, and names 
   expect((await errorOf(factory)).message).toContain(factory[1]);
 });
 
+test.each(Object.entries(FACTORIES))("%s refuses a text or null in place of its options", async (_, [call]) => {
+  for (const wrong of ["data", null])
+    await expect(async () => call(wrong as never)).rejects.toMatchObject({ code: "DISTER_ERR_INVALID" });
+});
+
+test.each<[string, () => unknown, string]>([
+  ["a replica's storage", () => startReplica({ address: "a:1", storage: "data" } as never), "diskStorage(directory)"],
+  ["a node's log", () => new MemberNode({} as never), "openLog"],
+  ["a node's identity", () => new ClientNode({} as never), "IdentityFile.open("],
+  ["wire's self", () => TcpPeers.listen({ self: "a" } as never), "{ id:"],
+  ["the client's urls", () => connect({ urls: new URL("http://a.invalid") } as never), "invalid urls"],
+  ["the client's token", () => connect({ token: 5 } as never), "invalid token"],
+  ["the client's platform", () => connect({ platform: { clok: 1 } } as never), "clock"],
+])("the error for %s says what to pass", async (_, call, advice) => {
+  await expect(async () => call()).rejects.toThrow(advice);
+});
+
 const LISTED = Object.entries(FACTORIES).filter(([, [, , listedBy]]) => listedBy !== undefined);
 
 test.each(LISTED)("the README lists every option of %s", async (_, factory) => {

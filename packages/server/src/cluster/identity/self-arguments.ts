@@ -33,7 +33,10 @@ export interface SelfDetails {
 
 const { optional } = accepts;
 
-export const checkIdentityFile = accepts.methods("accept", "setCluster", "setAgentKey");
+export const checkIdentityFile = accepts.resultOf(
+  "IdentityFile.open({ fileSystem, directory, group })",
+  accepts.methods("accept", "setCluster", "setAgentKey"),
+);
 
 export const checkBoundPorts = accepts.fields<Ports>({
   raft: optional(checkPort),

@@ -1,5 +1,13 @@
 import { DisterError, type LogId, type Scheduler } from "@dister/types";
-import type { BodyKey, OperationInput, OperationName, OperationReply, ReplyMetadata } from "@dister/types/internal";
+import {
+  type BodyKey,
+  type OperationInput,
+  type OperationName,
+  type OperationReply,
+  type ReplyMetadata,
+  ROUTES,
+} from "@dister/types/internal";
+import { type AnyOperation, operationNamed } from "@dister/types/internal/api";
 import type { Answer } from "../gateway/reads.ts";
 import type { Lazy } from "./json-chunks.ts";
 import type { ApiRequest } from "./request.ts";
@@ -23,6 +31,9 @@ const REUSED = new Shared(null, 0);
 /** What a handler gets for one request: the caller and its rights, and fields to fill in for the reply. */
 export class Call {
   readonly request: ApiRequest;
+  /** What the two tables of the API state about the requested operation. */
+  readonly operation: AnyOperation;
+  readonly route: (typeof ROUTES)[OperationName];
   readonly auth: RequestAuth;
   /** The log id of the state that was read, or of the write. It is sent with the reply, even with an error. */
   logId: LogId | undefined;
@@ -39,6 +50,8 @@ export class Call {
   constructor(parts: { control: AccessControl; scheduler: Scheduler }, request: ApiRequest) {
     this.#parts = parts;
     this.request = request;
+    this.operation = operationNamed(request.operation);
+    this.route = ROUTES[request.operation];
     this.auth = new RequestAuth(parts.control, request.caller, request.route);
   }
 

@@ -1,6 +1,5 @@
 import { type Clock, type ClusterId, DisterError, isDisterError, type Logger, type Scheduler } from "@dister/types";
-import { type AccountName, type Caller, ROUTES } from "@dister/types/internal";
-import { operationNamed } from "@dister/types/internal/api";
+import type { AccountName, Caller } from "@dister/types/internal";
 import type { Metrics } from "../metrics/metrics.ts";
 import { andThen, isPending, type Soon } from "./and-then.ts";
 import { Call, type Handlers } from "./call.ts";
@@ -71,7 +70,7 @@ export class Dispatcher {
     this.#openCount++;
     try {
       const data = await this.#run(call);
-      if (operationNamed(request.operation).stream !== undefined) {
+      if (call.operation.stream !== undefined) {
         await this.#stream(call, data as AsyncIterable<unknown>, startMs);
         return this.#end(request);
       }
@@ -137,17 +136,16 @@ export class Dispatcher {
   }
 
   /** Identifies the caller, and reserves resources for the request in its account. */
-  #admit({ request, auth }: Call): Soon<void> {
+  #admit({ request, operation, route, auth }: Call): Soon<void> {
     if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
-    if (operationNamed(request.operation).needs === "public") return;
-    return request.account.open(auth.identify(), ROUTES[request.operation].effect);
+    if (operation.needs === "public") return;
+    return request.account.open(auth.identify(), route.effect);
   }
 
   /** Checks the rights of the caller, and decides whether the request is audited. */
-  #authorize({ request, auth }: Call, input: Input): Soon<void> {
-    const operation = operationNamed(request.operation);
+  #authorize({ operation, route, auth }: Call, input: Input): Soon<void> {
     if (operation.needs === "public") return;
-    const { effect, isBatched } = ROUTES[request.operation];
+    const { effect, isBatched } = route;
     const needs = operation.needs(input);
     // These calls are not commands, so the state machine does not check their rights again. They need the current rules now.
     const needsBarrier =
@@ -168,7 +166,7 @@ export class Dispatcher {
   /** Runs the handler. A write with the caller's own request id gets its fingerprint only now, so that a refused one costs no hash. */
   #handle(call: Call, { query, body, decoded, isLarge }: Input, handler: AnyHandler): unknown {
     const { request } = call;
-    const { stream } = operationNamed(request.operation);
+    const { stream } = call.operation;
     const message = stream && request.withoutStreams[stream];
     if (message !== undefined) throw new DisterError("DISTER_ERR_ROUTE", {}, { message });
     if (call.requestId === undefined || callersIdOf(request) === undefined) return handler({ query, body }, call);
@@ -219,10 +217,10 @@ export class Dispatcher {
     this.#openCount--;
   }
 
-  #count({ request, waitMs }: Call, status: number, startMs: number): void {
+  #count({ request, operation, waitMs }: Call, status: number, startMs: number): void {
     const { metrics, clock } = this.#parts;
     const via = request.caller.channel === "peer" ? "client_node" : "api";
-    const isBlocking = waitMs > 0 || operationNamed(request.operation).stream === "events";
+    const isBlocking = waitMs > 0 || operation.stream === "events";
     metrics.request({ via, route: request.route, status, isBlocking }, (clock.nowMs() - startMs) / 1_000);
   }
 

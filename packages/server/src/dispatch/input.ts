@@ -1,8 +1,7 @@
 // The stage of the dispatcher that turns the query and the body of a request into validated values.
 
 import { DisterError, type Scheduler } from "@dister/types";
-import { ROUTES } from "@dister/types/internal";
-import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
+import { type BodyLimits, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import { andThen, type Soon } from "./and-then.ts";
 import type { Call } from "./call.ts";
@@ -31,17 +30,23 @@ export interface Input {
 
 /** Receives and validates a request. @throws DisterError such as `DISTER_ERR_INVALID` and `DISTER_ERR_BODY`. */
 export function readInput(call: Call, scheduler: Scheduler): Soon<Input> {
-  return andThen(receive(call), ({ query, sent }) => {
-    const { body } = operationNamed(call.request.operation);
-    if (sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES)
-      return readLarge(call, { query, sent }, scheduler);
-    const decoded = body && decodeBody(sent, body.limits);
-    return { query, body: body?.parse(decoded, query), decoded, isLarge: false };
-  });
+  return andThen(receive(call), (received) => readBody(call, received, scheduler));
 }
 
-async function readLarge({ request }: Call, { query, sent }: Received, scheduler: Scheduler): Promise<Input> {
-  const { body } = operationNamed(request.operation);
+function readBody(call: Call, received: Received, scheduler: Scheduler): Soon<Input> {
+  const { query, sent } = received;
+  if (sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES) return readLarge(call, received, scheduler);
+  const { body } = call.operation;
+  const decoded = body && decodeBody(sent, body.limits);
+  return { query, body: body?.parse(decoded, query), decoded, isLarge: false };
+}
+
+async function readLarge(
+  { request, operation }: Call,
+  { query, sent }: Received,
+  scheduler: Scheduler,
+): Promise<Input> {
+  const { body } = operation;
   await scheduler.next(request.account.caller);
   const decoded = body && decodeBody(sent, body.limits);
   await scheduler.next(request.account.caller);
@@ -52,10 +57,10 @@ async function readLarge({ request }: Call, { query, sent }: Received, scheduler
 
 /** The first half of {@link readInput}, which is all that a node needs to forward a request. */
 export function receive(call: Call): Soon<Received> {
-  const { request } = call;
-  const { effect, route } = ROUTES[request.operation];
+  const { request, operation } = call;
+  const { effect, route } = call.route;
   if (effect === "read") return { query: readQuery(call), sent: undefined };
-  return andThen(request.body(operationNamed(request.operation).body?.limits ?? SMALL_BODY), (sent) => {
+  return andThen(request.body(operation.body?.limits ?? SMALL_BODY), (sent) => {
     // A body that was ignored could hold a condition, such as `dryRun`, without which the caller does not want the deletion.
     if (sent !== undefined && route.startsWith("DELETE"))
       throw new DisterError("DISTER_ERR_BODY", { reason: "DELETE takes none. Put the parameters into the query" });
@@ -65,9 +70,8 @@ export function receive(call: Call): Soon<Received> {
 
 /** Validates the query, and records what follows from it: the names that a write lists, its id, and how long the request waits. */
 function readQuery(call: Call): unknown {
-  const { request } = call;
-  const operation = operationNamed(request.operation);
-  const { effect } = ROUTES[request.operation];
+  const { request, operation } = call;
+  const { effect } = call.route;
   const query = parseOrThrow(compiled(operation.query), request.query, "query");
   if (effect !== "read") {
     for (const value of Object.values(query as object))

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/internal";
+import { isLocalAddress, until } from "@dister/testing/internal";
 import { LIMITS, ROLE } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerLink } from "../src/peers/peer-link.ts";
@@ -21,6 +21,7 @@ const started: typeof open = async (...args) => {
   return peers;
 };
 
+const hasManyAddresses = process.platform === "linux" && (await isLocalAddress("127.0.1.1"));
 const addressOf = (peers: TcpPeers, host = "127.0.0.1") => ({ host, ports: peers.ports() });
 
 function client(id: string, components: Parameters<typeof open>[2] = {}): Promise<TcpPeers> {
@@ -83,7 +84,7 @@ test("a client node beyond the limit is told so, and gets in when another has le
 });
 
 // Connections to any address of loopback come from 127.0.0.1.
-test.runIf(process.platform === "linux").each(["127.0.0.1", "127.0.0.2"])(
+test.runIf(hasManyAddresses).each(["127.0.0.1", "127.0.0.2"])(
   "a flood delays neither a member that listens on %s nor a client node that is connected",
   async (host) => {
     const clock = new ManualClock();
@@ -101,23 +102,20 @@ test.runIf(process.platform === "linux").each(["127.0.0.1", "127.0.0.2"])(
   },
 );
 
-test.runIf(process.platform === "linux")(
-  "a client node waits for a busy server, and passes a flood from one address",
-  async () => {
-    const [serverClock, clientClock] = [new ManualClock(), new ManualClock()];
-    const server = await started(B, {}, { clock: serverClock });
-    await flood(server, serverClock, () => "127.0.1.1");
-    const pending = serverClock.pending;
-    const hello = (await client(C, { clock: clientClock })).hello(at(server.ports().raft));
-    await until(() => serverClock.pending > pending, "the client node waits");
-    // It takes a few turns until its first bytes have arrived.
-    for (let count = 0; count < 10; count++) await turn();
-    clientClock.advance(LIMITS.handshakeWaitMsMax);
-    // The stalled connections give up their slots once. That leaves too few for all that came before the client node.
-    serverClock.advance(250);
-    expect((await hello).id).toBe(B);
-  },
-);
+test.runIf(hasManyAddresses)("a client node waits for a busy server, and passes a flood from one address", async () => {
+  const [serverClock, clientClock] = [new ManualClock(), new ManualClock()];
+  const server = await started(B, {}, { clock: serverClock });
+  await flood(server, serverClock, () => "127.0.1.1");
+  const pending = serverClock.pending;
+  const hello = (await client(C, { clock: clientClock })).hello(at(server.ports().raft));
+  await until(() => serverClock.pending > pending, "the client node waits");
+  // It takes a few turns until its first bytes have arrived.
+  for (let count = 0; count < 10; count++) await turn();
+  clientClock.advance(LIMITS.handshakeWaitMsMax);
+  // The stalled connections give up their slots once. That leaves too few for all that came before the client node.
+  serverClock.advance(250);
+  expect((await hello).id).toBe(B);
+});
 
 test("a client node dials the next server only when the last has answered, or has kept it waiting for seconds", async () => {
   const clock = new ManualClock();

@@ -66,7 +66,8 @@ test.each([
 ])("turbo repeats the task %s of one package only after a change that concerns it", async (task, inputs) => {
   const clone = await freshClone();
   const runAfterChange = (file: string): Promise<string> => {
-    appendFileSync(join(clone, file), "\n");
+    // The formatter, which `lint` runs, would refuse an empty last line.
+    appendFileSync(join(clone, file), file.endsWith(".ts") ? "// A change.\n" : "\n");
     return pnpm(clone, "run", "turbo", "run", task, "--filter=@dister/balance");
   };
   for (const file of ["packages/balance/src/index.ts", ...inputs]) {

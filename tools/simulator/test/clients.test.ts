@@ -15,7 +15,9 @@ test("each guarantee of the client has one rule, and each rule one guarantee", (
   const entries = section.split("\n- ").slice(1);
   const ruleOf = (entry: string): string =>
     Object.entries(RULES).find(([, start]) => entry.startsWith(start))?.[0] ?? entry;
-  expect(entries.map(ruleOf).sort()).toEqual(Object.keys(RULES).sort());
+  const advice =
+    'make "Guaranteed" in packages/client/README.md match RULES in tools/simulator/src/applications/rules.ts';
+  expect(entries.map(ruleOf).sort(), advice).toEqual(Object.keys(RULES).sort());
 });
 
 test("each rule has a planted bug", () => {

@@ -1,6 +1,6 @@
 // Follows advice in a cluster from `dister init` and `dister join`.
 
-import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -219,6 +219,9 @@ test("a restored server needs the secret of its backup, and init ends once it ha
 
 test.each(["monitor", "client"])("an invited %s with another Name is told to set it back", async (role) => {
   await expectToJoin(two, await invite(role));
+  // For a client node, the advice needs the record of its machine, which the agent creates shortly after the join.
+  const identity = join(two.dir, "data/dister.db/identity.json");
+  if (role === "client") await expect.poll(() => JSON.parse(readFileSync(identity, "utf8")).agentName).toBe("two");
   await two.stop();
   two.configure({ Name: "other" });
   await two.setUp("join", "", "--name", "other");

@@ -308,6 +308,7 @@ describe("changes of the targets", () => {
     ["a timeout of 0", targetOf("x", { timeoutMs: 0 }), "targets.1.timeoutMs"],
     ["a rise of 0", targetOf("x", { rise: 0 }), "targets.1.rise"],
     ["a fall of 0.5", targetOf("x", { fall: 0.5 }), "targets.1.fall"],
+    ["a status that is a word", targetOf("x", { status: "alive" as never }), "targets.1.status"],
     ["a duplicate key", targetOf("ok"), "targets.1.key"],
   ])("X13 %s is refused with the name of the field, and the old list stays active", async (_what, target, field) => {
     const { scheduler, started, advance } = scenario({ answer: () => up });
@@ -315,6 +316,14 @@ describe("changes of the targets", () => {
     expect(() => scheduler.update([targetOf("ok"), target])).toThrow(field);
     await advance(0);
     expect(started.map(({ target: { key } }) => key)).toEqual(["old"]);
+  });
+
+  test("a wrong current status is refused, and the target keeps its status", async () => {
+    const { scheduler, started, advance } = scenario({ answer: () => up });
+    scheduler.update([targetOf("a", { status: null })]);
+    expect(() => scheduler.setCurrentStatus("a", "alive" as never)).toThrow("invalid status");
+    await advance(0);
+    expect(started.map(({ target }) => target.status)).toEqual([null]);
   });
 });
 

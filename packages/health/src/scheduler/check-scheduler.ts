@@ -12,7 +12,7 @@ import {
   sameDefinition,
 } from "./check-target.ts";
 import { LatencyAverage } from "./latency-average.ts";
-import { RiseFall } from "./rise-fall.ts";
+import { checkStatus, RiseFall } from "./rise-fall.ts";
 import { type CheckSchedule, schedulerOptions } from "./scheduler-options.ts";
 
 /**
@@ -204,8 +204,10 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   /**
    * Updates the current status of one target. If its checks have no result yet, they continue from this status;
    * otherwise their result is kept. An unknown key is ignored.
+   * @throws DisterError `DISTER_ERR_INVALID` for a wrong status, which changes nothing.
    */
   setCurrentStatus(key: string, status: Status | null): void {
+    checkStatus("status", status);
     const check = this.#checks.get(key);
     if (check === undefined) return;
     check.target = { ...check.target, status };

@@ -1,4 +1,5 @@
 import { DisterError, LIMITS, type Status } from "@dister/types";
+import { checkStatus } from "./rise-fall.ts";
 
 /** A target of checks and its current status. */
 export interface CheckTarget {
@@ -84,6 +85,7 @@ export function assertTargets(targets: readonly CheckTarget[]): void {
     assertRange(position, "timeoutMs", target.timeoutMs, [1, LIMITS.checkIntervalMsMax]);
     assertRange(position, "rise", target.rise, [1, Number.MAX_SAFE_INTEGER]);
     assertRange(position, "fall", target.fall, [1, Number.MAX_SAFE_INTEGER]);
+    checkStatus(`targets.${position}.status`, target.status);
     const { jitter = 0 } = target;
     if (!(jitter >= 0 && jitter <= 0.5)) {
       throw invalid(`targets.${position}.jitter`, String(jitter), "a number from 0 to 0.5");

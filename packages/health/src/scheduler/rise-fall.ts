@@ -33,10 +33,8 @@ export class RiseFall {
     checkFields("options", options, ["rise", "fall", "initial"]);
     this.#rise = countOf("rise", options.rise);
     this.#fall = countOf("fall", options.fall);
-    const { initial } = options;
-    if (initial !== null && initial !== STATUS.alive && initial !== STATUS.dead)
-      throw invalidArgument("initial", initial, "1 (alive), 0 (dead), or null (unknown)");
-    this.#status = initial;
+    checkStatus("initial", options.initial);
+    this.#status = options.initial;
   }
 
   /** Null if there was no initial status and no decision yet. */
@@ -64,6 +62,12 @@ export class RiseFall {
     this.#found = status;
     return status;
   }
+}
+
+/** Accepts a status, or null for an unknown one. @throws DisterError `DISTER_ERR_INVALID`. */
+export function checkStatus(field: string, value: unknown): void {
+  if (value !== null && value !== STATUS.alive && value !== STATUS.dead)
+    throw invalidArgument(field, value, "1 (alive), 0 (dead), or null (unknown)");
 }
 
 function countOf(field: string, count: number): number {

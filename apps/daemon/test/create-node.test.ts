@@ -99,5 +99,7 @@ it("a full state is a problem in the status, and is logged once", async () => {
 
 it("an unknown option is refused", async () => {
   // @ts-expect-error The keys of the configuration are options themselves.
-  await expect(createNode({ config: {} })).rejects.toThrow("invalid config: got an object, expected a known field");
+  await expect(createNode({ config: {} })).rejects.toThrow(
+    'got the field "config", expected only the fields Group, Name',
+  );
 });

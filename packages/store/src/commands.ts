@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { type Command, DisterError, LIMITS, type StampedCommand } from "@dister/types";
 import type { Authorization } from "@dister/types/internal";
-import { checkBytes, checkObject } from "@dister/types/internal/arguments";
+import { checkBytes, checkFields } from "@dister/types/internal/arguments";
 import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter } from "./codec/bytes.ts";
@@ -77,6 +77,8 @@ export function commandGrowth(command: Command): Growth {
  */
 export type GivenCommand = Pick<StampedCommand, "command"> & Partial<StampedCommand>;
 
+const GIVEN_FIELDS = ["command", "requestId", "timeMs", "wallMs", "authorization", "fingerprint"];
+
 /**
  * Encodes a command as the payload of a log entry. Rejects everything that {@link decodeCommand} would reject, because
  * an undecodable entry in the log would stop all nodes.
@@ -87,9 +89,16 @@ export type GivenCommand = Pick<StampedCommand, "command"> & Partial<StampedComm
  * const payload = encodeCommand({ requestId: "order-17", command: { type: "kvAdd", key: "sold", by: 1 } });
  * ```
  */
-export function encodeCommand(given: GivenCommand): Uint8Array {
-  checkObject("the argument of encodeCommand", given);
-  const { requestId = randomUUID(), wallMs = Date.now(), timeMs = wallMs, authorization, fingerprint, command } = given;
+export function encodeCommand(options: GivenCommand): Uint8Array {
+  checkFields("options", options, GIVEN_FIELDS);
+  const {
+    requestId = randomUUID(),
+    wallMs = Date.now(),
+    timeMs = wallMs,
+    authorization,
+    fingerprint,
+    command,
+  } = options;
   const out = new ByteWriter();
   out.byte(VERSION);
   checkedEncode(out, STAMPED_COMMAND, { timeMs, wallMs, requestId, authorization, fingerprint, command });

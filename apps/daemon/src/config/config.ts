@@ -3,7 +3,7 @@ import { resolve, sep } from "node:path";
 import { repeatedKey, repeatedKeyText } from "@dister/model/json";
 import { parseDuration } from "@dister/model/text";
 import { type Config, DisterError, ROLE } from "@dister/types";
-import { accepts, checkObject, nearest } from "@dister/types/internal/arguments";
+import { accepts, checkObject, invalidArgument, nearest } from "@dister/types/internal/arguments";
 import { assertPrivatePath } from "@dister/types/internal/files";
 import { CONFIG_DEFAULTS, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
@@ -23,7 +23,9 @@ export interface ConfigSources {
 const checkSources = accepts.fields<ConfigSources>({
   cfg: accepts.optional(accepts.string(0)),
   env: checkObject,
-  flags: checkObject,
+  flags: (field, value) => {
+    if (!(value instanceof Map)) throw invalidArgument(field, value, 'a Map, such as new Map([["minnode", "1"]])');
+  },
 });
 
 type Tree = { [key: string]: unknown };

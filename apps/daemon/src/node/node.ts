@@ -27,7 +27,7 @@ import {
   type Ports,
   ROLE,
 } from "@dister/types";
-import { CONTRACT_CHECKS, checkObject, guardedLogger } from "@dister/types/internal/arguments";
+import { CONTRACT_CHECKS, checkFields, guardedLogger } from "@dister/types/internal/arguments";
 import { assertNodeVersion } from "@dister/types/internal/platform";
 import { ConfigSchema, parseOrThrow } from "@dister/types/internal/schemas";
 import { sleep } from "@dister/types/internal/timers";
@@ -123,7 +123,7 @@ export interface CreateNodeOptions extends ConfigInput {
  * ```
  */
 export async function createNode(options: CreateNodeOptions = {}): Promise<RunningNode> {
-  checkObject("options", options);
+  checkFields("options", options, [...Object.keys(ConfigSchema.shape), "logger", "audit"]);
   const { logger = NO_LOGGER, audit, ...keys } = options;
   CONTRACT_CHECKS.logger("options.logger", logger);
   const config = parseOrThrow(ConfigSchema, keys, "config");

@@ -1,5 +1,6 @@
 import { type Client, connect } from "@dister/client";
 import type { ConfigInput } from "@dister/types";
+import { checkInteger, checkObject } from "@dister/types/internal/arguments";
 import { DaemonGroup } from "./daemon-group.ts";
 
 /** Keys of the configuration file. `Checks.dampingMs` is 0 by default. Paths must be absolute. */
@@ -55,8 +56,8 @@ export async function startTestNode(config: TestConfig = {}): Promise<TestNode> 
  * Starts servers on free loopback ports, with their data in a temporary directory, and waits until they are ready. They do not keep
  * this process alive. The servers and the directory are removed when this process ends, however it ends.
  * @param config - the configuration of all nodes, or a function of the node's number.
- * @throws Error with the output of a node that has ended. There is no time limit besides that of your test; after 30 s, the last
- * output of the nodes is printed to standard error.
+ * @throws DisterError `DISTER_ERR_INVALID` for a wrong type. Error with the output of a node that has ended, for example because of a
+ * wrong key. There is no time limit besides that of your test; after 30 s, the last output of the nodes is printed to standard error.
  * @example
  * ```js
  * await using cluster = await startTestCluster(3);
@@ -68,8 +69,10 @@ export async function startTestCluster(
   count = 3,
   config: TestConfig | ((node: number) => TestConfig) = {},
 ): Promise<TestCluster> {
-  if (!Number.isInteger(count) || count < 1) throw new RangeError(`invalid count: got ${count}, expected 1 or more`);
-  const configOf = (node: number, own?: TestConfig): TestConfig => {
+  checkInteger("count", count, 1);
+  if (typeof config !== "function") checkObject("config", config);
+  const configOf = (node: number, own: TestConfig = {}): TestConfig => {
+    checkObject("config", own);
     const keys = { ...(typeof config === "function" ? config(node) : config), ...own };
     return { ...keys, Checks: { dampingMs: 0, ...keys.Checks } };
   };
@@ -96,7 +99,7 @@ export async function startTestCluster(
       for (const i of nodes) group.run(i);
       await group.ready(nodes);
     },
-    add: (own) => group.add(configOf(group.slots.length, own)),
+    add: async (own) => group.add(configOf(group.slots.length, own)),
     pid: (node) => group.slots[node]?.daemon?.pid,
     log: (node) => group.slots[node]?.daemon?.output ?? "",
     stop,

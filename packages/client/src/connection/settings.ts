@@ -133,7 +133,7 @@ const TIMER_MS_MAX = 2_147_483_647;
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
 export function resolveSettings(options: ClientOptions, platform: Platform): Settings {
   assertOptions(options, CLIENT_OPTIONS);
-  if (options.platform !== undefined) assertOptions(options.platform, PLATFORM_PARTS);
+  if (options.platform !== undefined) assertOptions(options.platform, PLATFORM_PARTS, "platform");
   for (const name of ["fetch", "onError"] as const)
     if (options[name] !== undefined) assertFunction(options[name], name);
   const { transport = options.fetch ? "http" : "websocket", onError } = options;
@@ -222,8 +222,10 @@ export type OptionNames<Options, Names extends readonly string[]> = Names &
 export function assertOptions<Options extends object, const Names extends readonly string[]>(
   options: Options,
   names: OptionNames<Options, Names>,
+  field = "options",
 ): void {
-  if (typeof options !== "object" || options === null) throw invalid("options", typeof options, "an object");
+  if (typeof options !== "object" || options === null)
+    throw invalid(field, typeof options, `an object with the fields ${names.join(", ")}`);
   for (const name in options) {
     if (!names.includes(name)) throw unknownOption(name, names);
   }

@@ -26,7 +26,7 @@ export const checkKnownCluster = accepts.having({
 });
 
 export const checkOpenOptions = accepts.fields({
-  fileSystem: CONTRACT_CHECKS.fileSystem,
+  fileSystem: accepts.resultOf("new NodeFileSystem() of @dister/log", CONTRACT_CHECKS.fileSystem),
   rng: optional(CONTRACT_CHECKS.rng),
   directory: checkString,
   group: checkString,

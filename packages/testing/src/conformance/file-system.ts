@@ -1,5 +1,5 @@
 import { type FileSystem, isDisterError } from "@dister/types";
-import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
+import { expect, expectCode, expectEqual, openSuite, type Suite } from "./suite.ts";
 
 /** A file system and an empty directory in it. */
 export interface FileSystemSubject {
@@ -9,8 +9,7 @@ export interface FileSystemSubject {
 
 /** Tests for every `FileSystem`. Survival of power loss is excluded: it requires a disk that can lose data. */
 export function fileSystemConformance(suite: Suite<FileSystemSubject>): void {
-  const check = (name: string, run: (subject: FileSystemSubject) => Promise<void> | void): void =>
-    suite.test(`FileSystem: ${name}`, () => withFresh(suite, run));
+  const check = openSuite("FileSystem", suite);
 
   check("makeDirectory creates parents and accepts an existing directory", ({ fileSystem, directory }) => {
     fileSystem.makeDirectory(`${directory}/a/b`);

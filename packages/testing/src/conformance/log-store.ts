@@ -1,5 +1,6 @@
 import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type LogEntry, type LogStore } from "@dister/types";
-import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
+import { accepts, checkFunction } from "@dister/types/internal/arguments";
+import { expect, expectCode, expectEqual, openSuite, type Suite } from "./suite.ts";
 
 /**
  * What the conformance tests need to test an implementation of `LogStore`. Each store that it creates for a test must be new and
@@ -26,8 +27,7 @@ const NODE = "00000000000000AB";
  * ```
  */
 export function logStoreConformance(suite: LogStoreSuite): void {
-  const check = (name: string, run: (log: LogStore) => Promise<void>): void =>
-    suite.test(`LogStore: ${name}`, () => withFresh(suite, run));
+  const check = openSuite("LogStore", suite, { restart: accepts.optional(checkFunction) });
 
   check("a new log is empty and starts before index 1", async (log) => {
     expectEqual([log.firstIndex(), log.lastIndex()], [1, 0], "first and last index");

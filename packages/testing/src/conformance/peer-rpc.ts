@@ -7,7 +7,7 @@ import {
   type NodeInfo,
   type PeerRpc,
 } from "@dister/types";
-import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
+import { expect, expectEqual, openSuite, type Suite } from "./suite.ts";
 import type { TransportLab, TransportNode } from "./transport.ts";
 
 /** A node with access to its transport and its calls. */
@@ -85,9 +85,7 @@ function expectCode(outcome: Outcome<unknown>, code: ErrorCode): DisterError {
 
 /** Tests for every {@link PeerRpc}, together with the transport that connects it to its peers. */
 export function peerRpcConformance(suite: Suite<PeerLab>): void {
-  const check = (name: string, run: (lab: PeerLab) => Promise<void>): void => {
-    suite.test(`PeerRpc: ${name}`, () => withFresh(suite, run));
-  };
+  const check = openSuite("PeerRpc", suite);
   answerChecks(check);
   failureChecks(check);
   helloChecks(check);

@@ -1,4 +1,5 @@
 import { type ErrorCode, isDisterError } from "@dister/types";
+import { type ArgumentCheck, accepts, checkFunction } from "@dister/types/internal/arguments";
 
 /** The `test` function of a test runner, such as Vitest, node:test, or Jest. */
 export type Check = (name: string, run: () => Promise<void>) => void;
@@ -15,6 +16,18 @@ export interface Suite<T> {
   readonly test: Check;
   /** Called once for each test, which must not see the data of another test. */
   create(): Promise<Trial<T>>;
+}
+
+/**
+ * Checks the options of a suite, and returns the function that declares one of its tests.
+ * @param contract - the start of each test's name.
+ * @param further - the checks of options that only this suite has.
+ * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
+ */
+export function openSuite<T>(contract: string, options: Suite<T>, further: Record<string, ArgumentCheck> = {}) {
+  accepts.fields({ test: checkFunction, create: checkFunction, ...further })("options", options);
+  return (name: string, run: (subject: T) => Promise<void> | void): void =>
+    options.test(`${contract}: ${name}`, () => withFresh(options, run));
 }
 
 /** Fails the test if the condition is false. */
@@ -41,7 +54,7 @@ export function expectCode(run: () => unknown, code: ErrorCode): void {
 }
 
 /** Runs a test with a new subject, which is cleaned up afterwards, also after a failure. */
-export async function withFresh<T>(suite: Suite<T>, run: (subject: T) => Promise<void> | void): Promise<void> {
+async function withFresh<T>(suite: Suite<T>, run: (subject: T) => Promise<void> | void): Promise<void> {
   const trial = await suite.create();
   try {
     await run(trial.subject);

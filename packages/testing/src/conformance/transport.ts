@@ -13,7 +13,7 @@ import {
   type TransportReceiver,
 } from "@dister/types";
 import { messagePort } from "@dister/types/internal";
-import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
+import { expect, expectEqual, openSuite, type Suite } from "./suite.ts";
 
 /** A node in a test. */
 export interface TransportNode {
@@ -199,9 +199,7 @@ async function ended<T>(lab: TransportLab, promise: Promise<T>, what: string): P
 
 /** Tests for every {@link Transport}. */
 export function transportConformance(suite: Suite<TransportLab>): void {
-  const check = (name: string, run: (lab: TransportLab) => Promise<void>): void => {
-    suite.test(`Transport: ${name}`, () => withFresh(suite, run));
-  };
+  const check = openSuite("Transport", suite);
   messageChecks(check);
   connectionChecks(check);
   snapshotChecks(check);

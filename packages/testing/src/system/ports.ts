@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { checkInteger } from "@dister/types/internal/arguments";
 
 /**
  * A port of 127.0.0.1 that the system assigns to no other socket, although nothing listens on it: an accepted connection
@@ -29,6 +30,7 @@ export async function reservePort(): Promise<ReservedPort> {
 
 /** Reserves free TCP ports of 127.0.0.1 until this process ends, for servers that need their port before they start. */
 export async function reservePorts(count: number): Promise<number[]> {
+  checkInteger("count", count);
   const reserved = await Promise.all(Array.from({ length: count }, reservePort));
   return reserved.map(({ port }) => port);
 }

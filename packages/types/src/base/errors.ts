@@ -196,6 +196,12 @@ export const CONFLICT_CONDITIONS = [
 ] as const;
 export type ConflictCondition = (typeof CONFLICT_CONDITIONS)[number];
 
+function templateOf(code: ErrorCode): string {
+  if (Object.hasOwn(ERRORS, code)) return ERRORS[code].message;
+  const allowed = "a key of ERRORS, such as DISTER_ERR_TIMEOUT";
+  throw new DisterError("DISTER_ERR_INVALID", { field: "code", got: String(code), allowed });
+}
+
 function fill(template: string, details: ErrorDetails): string {
   return template.replace(/\{(\w+)\}/g, (whole, name: string) => {
     if (!Object.hasOwn(details, name)) return whole;
@@ -218,7 +224,7 @@ export class DisterError extends Error {
 
   /** Builds the message from `details` and the template in {@link ERRORS}, unless `options.message` is given. */
   constructor(code: ErrorCode, details: ErrorDetails = {}, options?: { cause?: unknown; message?: string }) {
-    super(options?.message ?? fill(ERRORS[code].message, details), options);
+    super(options?.message ?? fill(templateOf(code), details), options);
     this.code = code;
     this.details = details;
   }

@@ -63,37 +63,36 @@ export class TlsCredentials {
    * Verifies that key, certificate, and CA match each other, the group, and the time.
    * @throws DisterError `DISTER_ERR_CONFIG` that names `Tls.cert`, `Tls.key` or `Tls.ca`; `DISTER_ERR_INVALID` for a wrong type.
    */
-  static of(pem: TlsPem, use: TlsUse): TlsCredentials {
+  static of(pem: TlsPem, options: TlsUse): TlsCredentials {
     checkPem("pem", pem);
-    checkUse("use", use);
+    checkUse("options", options);
+    const { group, wallMs = systemClock.wallMs(), client = false } = options;
     const cas = certificatesOf(pem.ca, "Tls.ca");
     const [own, ...between] = certificatesOf(pem.cert, "Tls.cert");
     const certificate = own!;
     checkKey(certificate, pem.key);
-    const { wallMs = systemClock.wallMs() } = use;
     checkTime(certificate, wallMs);
     const end = chainEndOf(certificate, between, cas);
     if (end === undefined)
       throw invalid("Tls.cert", "a certificate of another CA", "one that is signed by the CA of Tls.ca");
     checkIssuers(end, wallMs);
     checkPurpose(certificate);
-    const { client = false } = use;
-    const uri = groupUri(use.group, client ? "client" : "node");
-    const problem = groupProblem(certificate.subjectAltName, use.group);
+    const uri = groupUri(group, client ? "client" : "node");
+    const problem = groupProblem(certificate.subjectAltName, group);
     if (problem !== undefined) {
       throw invalid("Tls.cert", `a certificate that ${problem}`, `one with the URI ${uri}`);
     }
-    if (isClientCertificate(certificate.subjectAltName, use.group) !== client) {
+    if (isClientCertificate(certificate.subjectAltName, group) !== client) {
       throw invalid("Tls.cert", `a certificate for a ${client ? "server" : "client node"}`, `one with the URI ${uri}`);
     }
-    const options: SecureContextOptions = {
+    const secure: SecureContextOptions = {
       ...pem,
       minVersion: "TLSv1.3",
       maxVersion: "TLSv1.3",
       // Every connection presents and verifies certificates; a session ticket would skip that.
       secureOptions: constants.SSL_OP_NO_TICKET,
     };
-    return new TlsCredentials(options, end);
+    return new TlsCredentials(secure, end);
   }
 
   /**

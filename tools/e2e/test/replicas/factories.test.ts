@@ -1,35 +1,42 @@
 // Every public factory takes one flat object of options, after the thing that it works on.
 
 import { globSync, readFileSync } from "node:fs";
+import { Socket } from "node:net";
 import { join } from "node:path";
 import { createBalancer } from "@dister/balance";
 import { connect } from "@dister/client";
 import { createNode, loadConfig } from "@dister/daemon";
+import { reservePorts, startTestCluster, startTestNode } from "@dister/daemon/testing";
 import * as health from "@dister/health";
 import { diskStorage, NodeFileSystem, openLog } from "@dister/log";
 import { startReplica } from "@dister/raft";
 import { ClientNode, IdentityFile, MemberNode, Self } from "@dister/server";
-import { openStore } from "@dister/store";
-import { MemoryNetwork } from "@dister/testing";
-import type { DisterError } from "@dister/types";
-import { FrameDecoder, TcpPeers, tcpNetwork } from "@dister/wire";
+import { encodeCommand, openStore } from "@dister/store";
+import { MemoryFileSystem, MemoryNetwork } from "@dister/testing";
+import * as suites from "@dister/testing/conformance";
+import { DisterError } from "@dister/types";
+import { FrameDecoder, receive, send, TcpPeers, TlsCredentials, tcpNetwork } from "@dister/wire";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+const REPORTS = globSync("tools/docs/test/api-reports/*.api.md", { cwd: ROOT });
 
 /** How to give options to a factory, one of these options, and the package whose README lists all of them. */
 type Factory = [call: (options: never) => unknown, option: string, listedBy?: string];
 
+const IDENTITY = IdentityFile.open({ fileSystem: new MemoryFileSystem(), directory: "/data", group: "g" });
+const PEM = { cert: "", key: "", ca: "" };
+
 const FACTORIES: Record<string, Factory> = {
   createBalancer: [(options) => createBalancer([], options), "policy", "balance"],
-  connect: [connect, "timeoutMs"],
-  createNode: [createNode, "SavePath"],
+  connect: [connect, "timeoutMs", "client"],
+  createNode: [createNode, "logger"],
   loadConfig: [loadConfig, "flags"],
   CheckScheduler: [(options) => new health.CheckScheduler(options), "prober", "health"],
   RiseFall: [(options) => new health.RiseFall(options), "initial", "health"],
   sharedLookup: [health.sharedLookup, "lookup", "health"],
-  customProbe: [health.customProbe, "script"],
+  customProbe: [health.customProbe, "script", "health"],
   grpcProbe: [health.grpcProbe, "service", "health"],
   httpProbe: [health.httpProbe, "expect", "health"],
   mysqlProbe: [health.mysqlProbe, "database", "health"],
@@ -42,17 +49,40 @@ const FACTORIES: Record<string, Factory> = {
   startReplica: [startReplica, "stateMachine", "raft"],
   MemberNode: [(options) => new MemberNode(options), "store", "server"],
   ClientNode: [(options) => new ClientNode(options), "cacheBytes", "server"],
-  Self: [(options) => new Self(options), "identity"],
+  Self: [(options) => new Self(options), "identity", "server"],
   "IdentityFile.open": [(options) => IdentityFile.open(options), "directory", "server"],
   openStore: [openStore, "path", "store"],
-  MemoryNetwork: [(options) => new MemoryNetwork(options), "dropRate"],
+  encodeCommand: [encodeCommand, "requestId", "store"],
+  MemoryNetwork: [(options) => new MemoryNetwork(options), "dropRate", "testing"],
+  fileSystemConformance: [suites.fileSystemConformance, "create", "testing"],
+  logStoreConformance: [suites.logStoreConformance, "restart", "testing"],
+  peerRpcConformance: [suites.peerRpcConformance, "create", "testing"],
+  transportConformance: [suites.transportConformance, "create", "testing"],
   "TcpPeers.listen": [(options) => TcpPeers.listen(options), "ports", "wire"],
   tcpNetwork: [tcpNetwork, "secret", "wire"],
   FrameDecoder: [(options) => new FrameDecoder(options), "bodyBytesMax", "wire"],
+  "TlsCredentials.of": [(options) => TlsCredentials.of(PEM, options), "group", "wire"],
+  send: [(options) => send(new Socket(), { head: 1 } as never, options), "compress", "wire"],
+  receive: [(options) => receive(new Socket(), options), "timeoutMs", "wire"],
 };
 
-/** The options of a node with the tag `@internal`. */
-const INTERNAL = ["host", "defer", "createApi", "smallMachinesMax", "isInvited", "applicationRules", "serviceMetrics"];
+/** The options that only dister itself sets, by package. A README need not list them. */
+const INTERNAL: Record<string, string[]> = {
+  health: ["isTrusted"],
+  server: ["host", "defer", "createApi", "smallMachinesMax", "isInvited", "applicationRules", "serviceMetrics"],
+  store: ["authorization", "fingerprint"],
+};
+
+test("FACTORIES has every public function and class with a parameter named options", () => {
+  const signature =
+    /^export function (\w+).*\boptions\??:|^export class (\w+).*\n(?: .*\n)*? +(?:constructor|static (\w+))\(.*\boptions\??:/gm;
+  const found = REPORTS.flatMap((report) => [...read(report).matchAll(signature)]);
+  const names = found.map(([, name, ofClass, method]) => name ?? (method ? `${ofClass}.${method}` : ofClass!));
+  expect(names).toEqual(expect.arrayContaining(["openLog", "MemberNode", "TcpPeers.listen"]));
+  // The options of an error are those of `Error`.
+  const missing = names.filter((name) => !(name in FACTORIES) && name !== "DisterError");
+  expect(missing, "add these to FACTORIES").toEqual([]);
+});
 
 async function errorOf([call, option]: Factory): Promise<DisterError> {
   const misspelled = { [option.slice(0, -1)]: 1 };
@@ -74,6 +104,14 @@ test.each<[string, () => unknown, string]>([
   ["a replica's storage", () => startReplica({ address: "a:1", storage: "data" } as never), "diskStorage(directory)"],
   ["a node's log", () => new MemberNode({} as never), "openLog"],
   ["a node's identity", () => new ClientNode({} as never), "IdentityFile.open("],
+  ["an identity's file system", () => IdentityFile.open({} as never), "new NodeFileSystem()"],
+  ["a node's role", () => new Self({ identity: IDENTITY, role: "client" } as never), "ROLE.client"],
+  ["the flags of a configuration", () => loadConfig({ env: {}, flags: {} } as never), "a Map"],
+  ["the keys of a test node", () => startTestNode(3 as never), "invalid config"],
+  ["the size of a test cluster", () => startTestCluster({ count: 1 } as never), "got an object, expected an integer"],
+  ["a number of ports", () => reservePorts({ count: 2 } as never), "got an object, expected an integer"],
+  ["the code of an error", () => new DisterError("TIMEOUT" as never), "ERRORS"],
+  ["a URL in place of the client's options", () => connect("http://a.invalid" as never), "urls"],
   ["wire's self", () => TcpPeers.listen({ self: "a" } as never), "{ id:"],
   ["the client's urls", () => connect({ urls: new URL("http://a.invalid") } as never), "invalid urls"],
   ["the client's token", () => connect({ token: 5 } as never), "invalid token"],
@@ -90,8 +128,10 @@ test.each(LISTED)("the README lists every option of %s", async (_, factory) => {
     .split("\n## API\n")[1]!
     .match(/`[^`\n]+`/g)!
     .join(" ");
-  const options = /only the fields ([\w, ]+)/.exec((await errorOf(factory)).message)![1]!.split(", ");
-  const promised = factory[2] === "server" ? options.filter((name) => !INTERNAL.includes(name)) : options;
+  const options = /(?:only the fields|The options are:) ([\w, ]+)/
+    .exec((await errorOf(factory)).message)![1]!
+    .split(", ");
+  const promised = options.filter((name) => !INTERNAL[factory[2]!]?.includes(name));
   expect(
     promised.filter((name) => !new RegExp(`\\b${name}\\b`).test(code)),
     `add these options to ${readme}`,
@@ -99,7 +139,6 @@ test.each(LISTED)("the README lists every option of %s", async (_, factory) => {
 });
 
 test("no public signature has a separate argument or field for components", () => {
-  const reports = globSync("tools/docs/test/api-reports/*.api.md", { cwd: ROOT });
-  expect(reports.length).toBeGreaterThan(7);
-  expect(reports.filter((report) => /components\??:/i.test(read(report)))).toEqual([]);
+  expect(REPORTS.length).toBeGreaterThan(7);
+  expect(REPORTS.filter((report) => /components\??:/i.test(read(report)))).toEqual([]);
 });

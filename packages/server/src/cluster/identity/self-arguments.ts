@@ -6,9 +6,9 @@ import { DEFAULT_PORTS } from "@dister/types/internal";
 import {
   accepts,
   CONTRACT_CHECKS,
-  checkOneOf,
   checkPort,
   checkPorts,
+  invalidArgument,
   withDefaults,
 } from "@dister/types/internal/arguments";
 import { systemRng } from "@dister/types/system";
@@ -48,7 +48,7 @@ const checkSelfOptions = accepts.fields<SelfDetails & { identity: unknown }>({
   identity: checkIdentityFile,
   name: optional(accepts.string(0)),
   ip: optional(accepts.string(0)),
-  role: optional((field, value) => checkOneOf(field, value, Object.values(ROLE))),
+  role: optional(checkRole),
   version: optional(accepts.string(0)),
   ports: optional(checkPorts),
   stateVersion: optional(accepts.integer(1, 255)),
@@ -67,4 +67,9 @@ export function completeSelfOptions(options: Optional<SelfDetails>): SelfDetails
     rng: systemRng,
   };
   return { ...withDefaults(defaults, options), ports: withDefaults(DEFAULT_PORTS, options.ports) };
+}
+
+function checkRole(field: string, value: unknown): void {
+  if (Object.values<unknown>(ROLE).includes(value)) return;
+  throw invalidArgument(field, value, "ROLE.server, ROLE.client, or ROLE.monitor of @dister/types");
 }

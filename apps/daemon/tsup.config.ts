@@ -11,6 +11,13 @@ rmSync("dist", { recursive: true, force: true });
 export default defineConfig([
   programs(["disterd"]),
   { ...library(), entry: { index: "src/index.ts", internal: "src/process/index.ts", ...testing }, clean: false },
-  // Jest loads only CommonJS by default.
-  { ...library(), entry: testing, format: ["cjs"], clean: false, define: { "import.meta.filename": "__filename" } },
+  // Jest loads only CommonJS by default. `@dister/types` is an ES module, so this build contains what it uses of that package.
+  {
+    ...library(),
+    entry: testing,
+    format: ["cjs"],
+    noExternal: [/^@dister\/types/],
+    clean: false,
+    define: { "import.meta.filename": "__filename" },
+  },
 ]);

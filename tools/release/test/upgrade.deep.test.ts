@@ -1,4 +1,4 @@
-// Three machines with a real systemd are set up with the present package, and are then upgraded to the planted release as the guide says.
+// Four machines with a real systemd are set up with the present package, and are then upgraded to the planted release as the guide says.
 
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,11 +20,14 @@ strategy: recreate
 processes:
   web: { command: node server.js }`;
 
-/** The name of each further machine is also its role. */
+/** There are three servers, because `dister status` fails with a warning in a cluster of two. */
+const SERVERS = ["first", "second", "third"];
+
 async function setUp([first, ...others]: readonly [SystemdMachine, ...SystemdMachine[]]): Promise<void> {
   await first.sh("dister init");
   for (const machine of others) {
-    const invitation = await first.sh(`dister invite ${machine.name} --role ${machine.name}`);
+    const role = SERVERS.includes(machine.name) ? "server" : "client";
+    const invitation = await first.sh(`dister invite ${machine.name} --role ${role}`);
     await machine.sh(/dister join <<< .*/.exec(invitation)![0]);
   }
   first.write("/opt/server.js", SERVER);
@@ -42,10 +45,7 @@ test.skipIf(!canBootMachines())("nodes, units, and versions keep working during 
   });
   const planted = dirname(await buildPlantedRelease(mkdtempSync(join(work, "planted-"))));
   const present = await installPackages(work);
-  const machines = (await network.boot(["first", "server", "client"], present)) as [
-    SystemdMachine,
-    ...SystemdMachine[],
-  ];
+  const machines = (await network.boot([...SERVERS, "client"], present)) as [SystemdMachine, ...SystemdMachine[]];
   const [first] = machines;
   const page = (): Promise<string> => first.sh("curl -fsS 127.0.0.1:3000");
   await setUp(machines);
@@ -55,7 +55,7 @@ test.skipIf(!canBootMachines())("nodes, units, and versions keep working during 
     cpSync(join(present, PACKAGE), join(machine.root, "usr/local", PACKAGE), { recursive: true });
     cpSync(planted, join(machine.root, "usr/local", PACKAGE, "dist"), { recursive: true });
     await machine.sh("systemctl restart disterd");
-    for (const server of machines.slice(0, 2))
+    for (const server of machines.slice(0, SERVERS.length))
       await eventually(() => server.sh(`dister status; dister ps shop; dister kv put upgraded ${machine.name}`));
     expect(await page()).toBe("v2 red");
   }

@@ -120,7 +120,9 @@ describe.skipIf(!canBootMachines())("the unit of dister run", () => {
   });
 
   beforeEach(({ onTestFailed }) => {
-    const logs = "journalctl -o short-precise -u 'dister-*' -u 'disterd-*' -n 60; tail /var/log/nginx/error.log";
+    // After a refused connection, nginx tries the next server. Thousands of those lines would hide the errors that cost a request.
+    const logs = `journalctl -o short-precise -u 'dister-*' -u 'disterd-*' -n 60
+      grep -v 'Connection refused' /var/log/nginx/error.log | tail`;
     onTestFailed(async () => console.error((await vm1.attempt(logs)).stdout));
   });
 

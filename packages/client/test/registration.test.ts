@@ -153,6 +153,31 @@ describe("the start of a registration", () => {
     expect(onReady).toHaveBeenCalled();
   });
 
+  const checked = (type: string, state: string, output?: string) => ({
+    state,
+    checks: [{ type, state, observers: output === undefined ? [] : [{ state, output }] }],
+  });
+
+  test.each([
+    ["its http check fails (status 404)", checked("http", "critical", "status 404")],
+    ["its ttl check has no result", checked("ttl", "unknown")],
+    ["an operator has set it, or its machine, to maintenance", { state: "maintenance", checks: [] }],
+    ["a check of its machine does not pass", { state: "critical", machineChecks: "critical", checks: [] }],
+  ])("a wait for readiness reports once that %s, and goes on", async (reason, results) => {
+    const { register, answers, errors, publish, calls, pass } = scenario();
+    answers["check.list"] = (call) => call.reply({ instances: [{ id: "a", inUse: false, ...results }] });
+    const ready = (await register({ id: "a" })).ready();
+    await pass(4_900);
+    expect(errors).toEqual([]);
+    await pass(5_200);
+    const message = `the instance a of web is not ready: ${reason}. ready() keeps waiting`;
+    expect(errors).toMatchObject([{ code: "DISTER_ERR_NO_HEALTHY_INSTANCE", message }]);
+    await publish({ id: "a", lease: 1, inUse: true });
+    await ready;
+    await pass(10_000);
+    expect(calls("check.list")).toHaveLength(2);
+  });
+
   test("a process of dister run gets the instance of its supervisor, and can neither drain nor remove it", async () => {
     const instance = { id: "a", host: "10.0.0.1", port: 8080 };
     const { register, publish, writes, endedLeases } = scenario({
@@ -273,8 +298,18 @@ describe("the end of a registration", () => {
     await expect(registration.ready()).rejects.toMatchObject(CLOSED);
   });
 
+  test("a signal reports the callers that have not acknowledged the drain", async () => {
+    const { register, answers, machine, errors } = scenario();
+    const propagation = { acknowledged: 1, pending: ["shop at 10.0.0.2", "node3"], omitted: 2 };
+    answers["instance.setMode"] = (call) => call.reply({ propagation });
+    await register({ drainOnSignal: true });
+    const [steps] = machine.stopSteps;
+    await steps!.drain();
+    expect(String(errors)).toContain("web stops before shop at 10.0.0.2 and 3 more acknowledged its drain");
+  });
+
   test("a signal drains before the server closes, and open requests get until waitMs", async () => {
-    const { client, machine, pass } = scenario();
+    const { client, machine, errors, pass } = scenario();
     const server = httpServer().listen(0, "127.0.0.1");
     const registration = await client.register("web", server, { drainOnSignal: { waitMs: 1_000 } });
     const open = async () => {
@@ -294,8 +329,10 @@ describe("the end of a registration", () => {
     expect([registration.state, server.listening]).toEqual(["left", false]);
     slow.response.end();
     expect(await slow.outcome).toBe(200);
+    expect(errors).toEqual([]);
     await pass(50);
     await stopping;
     expect(await stuck.outcome).toBe("ECONNRESET");
+    expect(String(errors)).toContain("still has open connections 1000 ms after it stopped listening");
   });
 });

@@ -153,7 +153,7 @@ export class Leases {
       };
       await caller
         .call("lease.end", input)
-        .catch((error) => (isRetryable(error) ? tasks.run(repeat) : tasks.report(error)));
+        .catch((error) => (isRetryable(error) && !this.#isClosed ? tasks.run(repeat) : tasks.report(error)));
     });
     await Promise.all(ends);
   }

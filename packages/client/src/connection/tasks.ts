@@ -124,14 +124,18 @@ export class Tasks {
     return this.#release;
   }
 
-  /** Aborts all background work, and waits up to the client's `timeoutMs` for that work to end. */
+  /** Aborts all background work, and waits up to the client's `timeoutMs` for that work to end. Reports work that outlasts the wait. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const reason = closedError();
     for (const scope of this.#scopes) scope.end(reason);
     const ended = new AbortController();
     void Promise.allSettled(this.#running).then(() => ended.abort());
-    await sleep(this.#platform.clock, this.#settings.timeoutMs, ended.signal);
+    const { timeoutMs } = this.#settings;
+    await sleep(this.#platform.clock, timeoutMs, ended.signal);
+    if (ended.signal.aborted) return;
+    const message = `close() has waited ${timeoutMs} ms for work that still runs, such as a function under a lock, and now releases all locks`;
+    this.report(new DisterError("DISTER_ERR_CLOSED", { sent: false }, { message }));
   }
 
   readonly #release = (): void => {

@@ -1,3 +1,4 @@
+import { DisterError } from "@dister/types";
 import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import type { ListeningServer } from "./own-address.ts";
@@ -43,6 +44,10 @@ export async function closeServer({ platform, tasks }: Core, server: ListeningSe
     // `close` ends only the connections that are idle at that time.
     server.closeIdleConnections();
     await sleep(clock, IDLE_SWEEP_MS, closed.signal);
+  }
+  if (!closed.signal.aborted && limitMs > 0) {
+    const message = `the server still has open connections ${limitMs} ms after it stopped listening, and ends them. Raise waitMs of drainOnSignal if requests take longer`;
+    tasks.report(new DisterError("DISTER_ERR_CLOSED", { sent: false }, { message }));
   }
   server.closeAllConnections?.();
   release();

@@ -12,6 +12,7 @@ import { watch } from "../watches/watch.ts";
 import { closeServer } from "./close-server.ts";
 import type { CheckDefinition } from "./instances.ts";
 import { type BoundAddress, boundAddress, isServer, type ListeningServer, ownHost } from "./own-address.ts";
+import { explainUnready } from "./readiness.ts";
 import type { DrainLimits, OwnInstance, RegisterOptions, Registration, RegistrationState } from "./registration.ts";
 import { servicesClient } from "./services.ts";
 
@@ -131,6 +132,10 @@ export class LeasedRegistration implements Registration {
     if (this.#phase !== "serving") throw this.#endedError();
     const scope = this.#core.tasks.scope(options.signal);
     this.#awaitingUse.add(scope);
+    const registeredId = () => (this.isRegistered ? this.#instance!.id : undefined);
+    const explaining = this.#core.tasks.run((signal) =>
+      explainUnready(this.#core, { name: this.#name, registeredId }, signal),
+    );
     try {
       for await (const event of watch(this.#core, { service: this.#name }, { signal: scope.signal })) {
         const instance = event.type === "instance" ? event.instance : null;
@@ -141,6 +146,7 @@ export class LeasedRegistration implements Registration {
     } finally {
       this.#awaitingUse.delete(scope);
       scope.end();
+      await explaining.stop();
     }
   }
 
@@ -355,10 +361,20 @@ export class LeasedRegistration implements Registration {
     const limits = this.#signalLimits;
     if (limits === undefined) return undefined;
     return core.platform.onStopSignal({
-      drain: () => this.drain({ ...limits, timeoutMs: SIGNAL_TIMEOUT_MS }).catch((error) => core.tasks.report(error)),
+      drain: () => this.#drainBeforeStop(limits).catch((error) => core.tasks.report(error)),
       stop: () => Promise.all([this.leave(), server && closeServer(core, server, limits.waitMs)]),
       beforeExit: () => closeCore(core),
     });
+  }
+
+  /** @throws DisterError `DISTER_ERR_CLOSED` if a node or a caller has not acknowledged the drain; and the errors of `drain`. */
+  async #drainBeforeStop(limits: DrainLimits): Promise<void> {
+    const { pending, omitted = 0 } = await this.drain({ ...limits, timeoutMs: SIGNAL_TIMEOUT_MS });
+    if (pending.length === 0) return;
+    const others = pending.length + omitted - 1;
+    const who = others === 0 ? pending[0] : `${pending[0]} and ${others} more`;
+    const message = `${this.#name} stops before ${who} acknowledged its drain, so requests may fail. Raise waitMs of drainOnSignal if they need more than ${limits.waitMs} ms`;
+    throw new DisterError("DISTER_ERR_CLOSED", { sent: true }, { message });
   }
 }
 

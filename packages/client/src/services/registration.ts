@@ -38,7 +38,8 @@ export interface RegisterOptions extends Pick<InstanceDefinition, "tags"> {
   /**
    * Shuts down gracefully at SIGTERM and SIGINT: drains the instance, removes it from the cluster, closes the server, and waits
    * for the server's open requests. The drain and the wait for requests may each take up to `waitMs`. Only then do the other
-   * listeners of the process get the signal, such as those of a framework. If there are none, the process ends.
+   * listeners of the process get the signal, such as those of a framework. If there are none, the process ends. If a wait
+   * runs out, `onError` of the client gets `DISTER_ERR_CLOSED`, which says what was cut short.
    */
   readonly drainOnSignal?: boolean | DrainLimits | undefined;
 }
@@ -75,6 +76,8 @@ export interface Registration extends AsyncDisposable {
   readonly isRegistered: boolean;
   /**
    * Resolves when the instance is registered and its checks have passed, whatever its weight. Needs the right to read the service.
+   * It has no time limit, because a program may start slowly. After five seconds, `onError` of the client gets the reason for the
+   * wait as `DISTER_ERR_NO_HEALTHY_INSTANCE`, such as the result of a check. Under `dister run`, it resolves at once.
    * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED` if the registration drains or leaves first.
    */
   ready(options?: Pick<CallOptions, "signal">): Promise<void>;

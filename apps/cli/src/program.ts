@@ -23,7 +23,8 @@ import { SHOW_VALUES, type ShowFlag } from "./kv/hidden.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addRelay } from "./relay/commands.ts";
-import { addService } from "./service/commands.ts";
+import { originalText } from "./service/balance.ts";
+import { addService, defineBalance } from "./service/commands.ts";
 import { asOriginal, getService, listServices, removeServices, replaceOriginal } from "./service/services.ts";
 import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
@@ -55,7 +56,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   prepare(program);
   program
     .description(
-      "Manages a dister cluster with its keys and services, and deploys programs to its machines.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",
+      "Service discovery and replicated configuration for plain machines.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",
     )
     .version(VERSION, "--version", "Show the version")
     .helpOption("-h, --help", "Show help")
@@ -221,6 +222,7 @@ function addOriginal(program: Command, session: Session): void {
     .action((names: string[]) =>
       session.write(({ client, write }) => removeServices(client, names, write).then(justOk)),
     );
+  defineBalance(add("balance web", "Same as service balance, as JSON in the words of 2018"), session, originalText);
 }
 
 /** The original's commands print `ok`, whatever they have removed. */

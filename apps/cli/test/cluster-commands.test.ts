@@ -111,8 +111,8 @@ describe("status", () => {
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       "cluster  0000000000000C00, 3 members",
-      "leader   alpha (00000000000000AA), term 7, since 2026-11-22T10:00:00.000Z (12.3 s); reason for the election: silence of the leader",
-      "previous beta, term 6, 2026-11-21T10:00:00.000Z to 2026-11-22T09:59:59.000Z; reason for the election: only voter; lost: higher term",
+      "leader   alpha (00000000000000AA), term 7, since 2026-11-22T10:00:00.000Z (12.3 s)",
+      "previous beta, term 6, 2026-11-21T10:00:00.000Z to 2026-11-22T09:59:59.000Z; lost: higher term",
       "voters   2 of 2 voters working, 2 needed; the next failure stops the cluster",
       "event    2026-11-22T10:01:00.000Z: gamma went down",
       "node     alpha (00000000000000AA), leader",
@@ -152,7 +152,7 @@ describe("status", () => {
     expect(io.out).toContain(`\n${label} It is wrong. Act.\n`);
   });
 
-  test("shows the last poll of the voters", async () => {
+  test("leaves the last poll of the voters to --json", async () => {
     const peers = [
       { id: B, responseUs: 850, last: { index: 20, term: 7 }, scoreCount: 2, score: 1_900 },
       { id: C, responseUs: null, last: null, scoreCount: null, score: null },
@@ -160,13 +160,10 @@ describe("status", () => {
     const comparison = { decides: false, endedForMs: 4_000, peers };
     api.on("GET /api/v1/cluster/status", { ...STATUS, raft: { ...STATUS.raft, comparison } });
     expect(await dister("status")).toBe(0);
-    expect(io.out.split("\n").slice(-5)).toEqual([
-      "last poll of the voters: 4 s ago (routine); this node reached 2 peers in 1.50 ms",
-      "Voter  Round trip  Its peers  Their round trips  Log index  Term",
-      "beta      0.85 ms          2            1.90 ms         20     7",
-      "gamma           -          -                  -          -     -",
-      "",
-    ]);
+    expect(io.out.split("\n").slice(-TABLE.length - 1)).toEqual([...TABLE, ""]);
+    io.out = "";
+    await dister("status", "--json");
+    expect(JSON.parse(io.out).data.raft.comparison).toEqual(comparison);
   });
 
   test("shows the fullest quotas, and the largest callers of the resources that are in use", async () => {

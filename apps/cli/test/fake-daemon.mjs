@@ -13,6 +13,7 @@ process.stdout.write(
   `${JSON.stringify({ level: "warn", time: "now", pid: 1, cwd: process.cwd(), flags, msg: "starting" })}\n`,
 );
 process.on("SIGTERM", () => {
+  for (const level of ["info", "warn", "error"]) process.stdout.write(`{"level":"${level}","msg":"stopping"}\n`);
   process.stdout.write("stopped\n");
   process.exit(0);
 });

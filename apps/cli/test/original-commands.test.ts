@@ -380,7 +380,7 @@ describe("help", () => {
   test.each(["help", "?", "--help"])("%s lists every command of the original system", async (word) => {
     expect(await dister(word)).toBe(0);
     expect(io.out.trim().split("\n").slice(-2).join(" ")).toBe(
-      "Aliases from the original dister: nodes, addnode, delnode, kvs, getkv, addkv, delkv, services, getservice, addservice, delservice",
+      "Aliases from the original dister: nodes, addnode, delnode, kvs, getkv, addkv, delkv, services, getservice, addservice, delservice, balance",
     );
     expect(io.out).toMatch(/^ {2}balance .*^ {2}help\|\? /ms);
   });

@@ -160,6 +160,21 @@ describe("stale data", () => {
   });
 });
 
+describe("service balance", () => {
+  const instances = [{ id: "a", host: "10.0.0.1", port: 80 }, { id: "b", host: "::1", port: 81 }, { id: "worker" }];
+
+  test("prints only the address of the chosen instance", async () => {
+    api.on("GET /api/v1/services/db/balance", instances[0]);
+    expect([await dister("service", "balance", "db"), io.out]).toEqual([0, "10.0.0.1:80\n"]);
+  });
+
+  test("prints a line for each of several instances, and the id of one without an address", async () => {
+    api.on("GET /api/v1/services/db/balance/many", { items: instances });
+    await dister("service", "balance", "db", "--count", "3");
+    expect(io.out).toBe("10.0.0.1:80\n[::1]:81\nworker\n");
+  });
+});
+
 describe("service checks", () => {
   const observer = (node: string, more: object = {}) => ({
     node,

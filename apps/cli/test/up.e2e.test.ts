@@ -58,6 +58,7 @@ test("up starts three nodes, prints their addresses and the process id of the le
   io.signal();
   expect(await ended).toBe(EXIT.done);
   expect(io.out).toContain("node3 | stopped\n");
+  expect(io.out.match(/(?<=node3 \| )\w+ stopping/g), "a stop shows only errors").toEqual(["error stopping"]);
   expect(pids.map(isRunning)).toEqual([false, false, false]);
   expect(io.listeners).toBe(0);
 });

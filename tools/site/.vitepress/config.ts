@@ -14,7 +14,7 @@ const links = new RepositoryLinks();
 
 export default defineConfig({
   title: "dister",
-  description: "A cluster manager: replicated configuration, service discovery, health checks, and load balancing.",
+  description: "Service discovery and replicated configuration for plain machines.",
   head: [["link", { rel: "icon", href: "/icon.svg" }]],
   srcDir: STAGE_DIRECTORY,
   outDir: SITE_DIRECTORY,

@@ -10,7 +10,7 @@ import {
 import type { NodeProblem } from "@dister/types";
 import type { ClientStatus, MemberStatus } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
-import { type Column, formatTable, printable } from "../terminal/table.ts";
+import { formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
 /** How many previous leaders, and events of members, the text output shows; `--json` shows more. */
@@ -18,10 +18,7 @@ const PREVIOUS_SHOWN = 4;
 /** How many problems the text output shows; `--json` shows all. */
 const PROBLEMS_SHOWN = 20;
 
-/**
- * Formats the status of a member: general facts, the list of members, the tokens and callers that use the most resources, and the
- * last measured response times of the other voters.
- */
+/** Formats the status of a member: general facts, the list of members, and the tokens and callers that use the most resources. */
 export function statusText(report: MemberStatus): string {
   const parts = [factsText(report)];
   if (report.members.length > 0) {
@@ -33,7 +30,7 @@ export function statusText(report: MemberStatus): string {
     );
   }
   if (report.owners.some(({ owner }) => owner !== null)) parts.push(ownersTable(report.owners));
-  return [...parts, callersTable(report.callers), scoresText(report)].filter(Boolean).join("\n\n");
+  return [...parts, callersTable(report.callers)].filter(Boolean).join("\n\n");
 }
 
 /** Formats the status of a client node: its servers, and the age of its data. */
@@ -133,8 +130,8 @@ function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
 
 function leaderText({ leadership, leaderless }: MemberStatus): string {
   if (leadership !== null) {
-    const { name, leader, term, since, forMs, reason } = leadership;
-    return `${name ?? leader} (${leader}), term ${term}, since ${since} (${durationText(forMs)}); reason for the election: ${reason}`;
+    const { name, leader, term, since, forMs } = leadership;
+    return `${name ?? leader} (${leader}), term ${term}, since ${since} (${durationText(forMs)})`;
   }
   if (leaderless === null) return "none";
   return `none since ${leaderless.since} (${durationText(leaderless.forMs)}): ${leaderless.reason}`;
@@ -142,9 +139,9 @@ function leaderText({ leadership, leaderless }: MemberStatus): string {
 
 function previousLeaders({ leaders }: MemberStatus): string[] {
   const previous = leaders.filter(({ ended }) => ended !== null).slice(0, PREVIOUS_SHOWN);
-  return previous.map(({ name, leader, term, since, ended, reason }) => {
+  return previous.map(({ name, leader, term, since, ended }) => {
     const period = `${since} to ${ended!.until}`;
-    return `${name ?? leader}, term ${term}, ${period}; reason for the election: ${reason}; lost: ${ended!.reason}`;
+    return `${name ?? leader}, term ${term}, ${period}; lost: ${ended!.reason}`;
   });
 }
 
@@ -152,27 +149,4 @@ function diskText(disk: NonNullable<MemberStatus["disk"]>): string {
   const { logBytes, stateBytes, freeBytes, totalBytes, directory } = disk;
   const used = `log ${bytesText(logBytes)}, database ${bytesText(stateBytes)}`;
   return `${used}; ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free (${directory})`;
-}
-
-const SCORE_COLUMNS: readonly Column[] = [
-  { title: "Voter" },
-  { title: "Round trip", align: "right" },
-  { title: "Its peers", align: "right" },
-  { title: "Their round trips", align: "right" },
-  { title: "Log index", align: "right" },
-  { title: "Term", align: "right" },
-];
-
-function scoresText({ raft, members }: MemberStatus): string | undefined {
-  if (raft === null || raft.comparison === null) return undefined;
-  const { decides, endedForMs, peers } = raft.comparison;
-  const nameOf = (id: string): string => members.find((member) => member.id === id)?.name ?? id;
-  const ms = (value: number | null): string => (value === null ? "-" : `${(value / 1_000).toFixed(2)} ms`);
-  const rows = peers.map(({ id, responseUs, scoreCount, score, last }) => {
-    const log = last === null ? ["-", "-"] : [String(last.index), String(last.term)];
-    return [nameOf(id), ms(responseUs), scoreCount === null ? "-" : String(scoreCount), ms(score), ...log];
-  });
-  const cause = decides ? "the leader seemed lost" : "routine";
-  const own = `this node reached ${countText(raft.scoreCount, "peer")} in ${ms(raft.score)}`;
-  return `last poll of the voters: ${durationText(endedForMs)} ago (${cause}); ${own}\n${formatTable(SCORE_COLUMNS, rows)}`;
 }

@@ -6,27 +6,43 @@ import { InvalidArgumentError } from "commander";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { indented, type Reply, withMetadataText } from "../terminal/output.ts";
-import type { Column } from "../terminal/table.ts";
+import { type Column, printable } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
 
-/** Options of `balance`. */
+/** Options of `service balance`. */
 export interface BalanceRequest extends Omit<BalanceOptions, "tags"> {
   readonly tag?: readonly string[];
   /** If set, the command returns a list of up to this many distinct instances, instead of a single instance. */
   readonly count?: number;
 }
 
-/** Implements the command `balance`: picks one healthy instance of a service by load balancing, or up to `count` instances. */
-export async function balance(client: Client, name: string, request: BalanceRequest): Promise<Reply> {
+/** Formats the chosen instance, or the list that `--count` has asked for. */
+export type ChoiceText = (chosen: Instance | Instance[]) => string;
+
+/** One address on each line. An instance without an address is shown by its id. */
+export const addressesText: ChoiceText = (chosen) =>
+  [chosen]
+    .flat()
+    .map(({ id, host, port }) => printable(host === undefined ? id : writtenAddress(host, port)))
+    .join("\n");
+
+/** The JSON of the legacy command `balance`, in the words of 2018. */
+export const originalText: ChoiceText = (chosen) =>
+  indented(Array.isArray(chosen) ? chosen.map(originalInstance) : originalInstance(chosen)).text;
+
+/** Picks one healthy instance of a service by load balancing, or up to `count` instances. */
+export async function balance(
+  client: Client,
+  name: string,
+  { textOf, ...request }: BalanceRequest & { readonly textOf: ChoiceText },
+): Promise<Reply> {
   const { count, ...options } = checked(request);
   const { value, metadata } = await withMetadata<Instance | Instance[]>((onMetadata) =>
     count === undefined
       ? client.balance(name, { ...options, onMetadata })
       : client.balanceMany(name, count, { ...options, onMetadata }),
   );
-  // This is a command of 2018, so it prints the words of that time. `--json` is newer.
-  const { text } = indented(Array.isArray(value) ? value.map(originalInstance) : originalInstance(value));
-  return withMetadataText({ data: value, text }, metadata);
+  return withMetadataText({ data: value, text: textOf(value) }, metadata);
 }
 
 /** Chooses instances, and shows every candidate with its weight or the reason for its exclusion. */

@@ -27,7 +27,7 @@ import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { type BalanceRequest, balance, explainBalance } from "./balance.ts";
+import { addressesText, type BalanceRequest, balance, type ChoiceText, explainBalance } from "./balance.ts";
 import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
@@ -44,14 +44,14 @@ const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
 /** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
 const WAIT_MS = 15_000;
 
-/** Adds `service` and `balance`. */
+/** Adds `service`. */
 export function addService(program: Command, session: Session, applications: Applications): void {
   const service = program.command("service").description("Manage services and their instances");
   addReadCommands(service, session);
   addAdd(service, session);
   addRegistration(service, session, applications);
   addDrain(service, session, applications);
-  addBalance(program, session);
+  addBalance(service, session);
 }
 
 function addReadCommands(service: Command, session: Session): void {
@@ -268,10 +268,20 @@ interface BalanceFlags extends BalanceRequest {
   readonly explain?: boolean;
 }
 
-function addBalance(program: Command, session: Session): void {
-  program
+function addBalance(service: Command, session: Session): void {
+  const command = service
     .command("balance")
-    .description("Choose a healthy instance of a service")
+    .description("Choose a healthy instance of a service, and print its address")
+    .addHelpText(
+      "after",
+      examples("dister service balance web --tag v2", "dister service balance web --policy hash --key user-7"),
+    );
+  defineBalance(command, session, addressesText);
+}
+
+/** Gives `service balance`, or its legacy alias, the arguments and the action. The two differ only in their text. */
+export function defineBalance(command: Command, session: Session, textOf: ChoiceText): void {
+  command
     .addArgument(filled("<name>"))
     .addOption(new Option("--policy <policy>", "Balancing policy, by default weighted").choices(BALANCE_POLICIES))
     .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
@@ -288,9 +298,10 @@ function addBalance(program: Command, session: Session): void {
       ),
     )
     .option("--explain", "Show the weight of every instance, or the reason for its exclusion")
-    .addHelpText("after", examples("dister balance web --tag v2", "dister balance web --policy hash --key user-7"))
     .action((name: string, { explain, ...request }: BalanceFlags) =>
-      session.read(({ client }) => (explain === true ? explainBalance : balance)(client, name, request)),
+      session.read(({ client }) =>
+        explain === true ? explainBalance(client, name, request) : balance(client, name, { ...request, textOf }),
+      ),
     );
 }
 

@@ -61,8 +61,9 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const endListening = onEnding(io, () => ending.abort());
   let isReady = false;
   const show = (node: LocalNode, { level, text }: LogLine): void => {
-    // The usual steps of a start would bury the summary.
-    if (isReady || level !== "info") output.write(`${node.name} | ${text}\n`);
+    // The usual steps of a start would bury the summary. During the stop, each node would warn that it loses the others.
+    const isRoutine = signal.aborted ? level === "info" || level === "warn" : !isReady && level === "info";
+    if (!isRoutine) output.write(`${node.name} | ${text}\n`);
   };
   // The first node opens existing data alone. If it refuses the data, there is one error, and no other node has written anything.
   const opener = existsSync(nodes[0]!.directory) ? nodes[0] : undefined;

@@ -162,6 +162,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "service rm": [`${SERVICE} dister service rm db`],
   delservice: [`${SERVICE} dister delservice db`],
   getservice: ["dister getservice shop"],
+  "service balance": ["dister service balance shop --explain"],
   balance: ["dister balance shop --explain"],
   lock: ["dister lock job -- true"],
   elect: ["dister elect job -- true"],

@@ -31,7 +31,8 @@ function scenario() {
     else if (!isLongPoll(call)) call.reply(REPLIES[call.op!] ?? {});
   };
   // Only snapshots use HTTP.
-  const fetch = () => (obstacle === "is silent" ? new Promise<Response>(() => {}) : Promise.reject(new Error("refused")));
+  const fetch = () =>
+    obstacle === "is silent" ? new Promise<Response>(() => {}) : Promise.reject(new Error("refused"));
   const scripted = scriptedClient(
     respond,
     { timeoutMs: TIMEOUT_MS, onError: (error) => void errors.push(error) },

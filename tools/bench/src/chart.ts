@@ -28,7 +28,6 @@ const [consul, etcd] = ["consul", "etcd"].map(versionOf);
 const discovery = run("discovery", "--rows=^list \\d+$|key|DNS A, 5", "--rounds=5", "--seconds=1");
 const clients = run("clients", "--systems=dister,etcd", "--cells=put:1,put:64,get:64", "--seconds=1");
 const footprint = run("footprint", "--parts=agent,server");
-const serving = run("serving", "--seconds=1");
 const { version } = JSON.parse(readFileSync(join(ROOT, "apps/cli/package.json"), "utf8"));
 
 const svg = chartSvg(
@@ -46,10 +45,6 @@ const svg = chartSvg(
       "writes of 64 callers": clients("put:64, dister", -1),
       "writes of one caller": clients("put:1, dister", -1),
     },
-    "PM2, with Express behind nginx (the worst of four setups)": {
-      "requests with 2 ms of work": worstServing(2),
-      "requests without work": worstServing(0),
-    },
   },
   [
     ["Resident memory", "dister", `Consul ${consul}`, `etcd ${etcd}`],
@@ -62,9 +57,4 @@ writeFileSync(join(ROOT, "docs/images/benchmarks.svg"), svg);
 
 function memory(row: string, systemCount: number): string[] {
   return Array.from({ length: systemCount }, (_, column) => `${footprint(`${row}: resident MiB`, column)} MiB`);
-}
-
-function worstServing(workMs: number): number {
-  const setups = ["default, GET", "default, POST", "keepalive, GET", "keepalive, POST"];
-  return Math.min(...setups.map((setup) => serving(`${workMs} ms, ${setup}`, 1)));
 }

@@ -1,10 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
+/** The blocks of JavaScript in the README of a directory. */
+export function readmeExamples(directory: string): string[] {
+  const text = readFileSync(join(directory, "README.md"), "utf8");
+  return Array.from(text.matchAll(/```js\n([\s\S]*?)```/g), ([, block]) => block!);
+}
+
 /** The first block of JavaScript of a package's README: what a newcomer types in. */
 export function readmeExample(directory: string): string {
-  const text = readFileSync(join(directory, "README.md"), "utf8");
-  const block = /```js\n([\s\S]*?)```/.exec(text)?.[1];
+  const [block] = readmeExamples(directory);
   if (block === undefined) throw new Error(`${directory}/README.md has no block of JavaScript`);
   return block;
 }

@@ -12,7 +12,7 @@ try {
   rmSync(into, { recursive: true, force: true });
   mkdirSync(into);
   await pack(packages, into);
-  console.log(`${packages.length} packages are in ${into}; docs/guides/install.md has the next step`);
+  console.log(`${packages.length} packages are in ${into}`);
 } finally {
   rmSync(work, { recursive: true });
 }

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { readmeExample } from "../src/readme-example.ts";
 import { environment, run } from "../src/run.ts";
-import { ROOT } from "../src/staged.ts";
+import { currentVersion, ROOT } from "../src/staged.ts";
 
 /** Clones the last commit into a directory whose path has a space, and removes that after the test. */
 async function freshClone(): Promise<string> {
@@ -46,6 +46,15 @@ test("npm start runs a node, its console, and the README's example in a fresh cl
   expect(await run(process.execPath, ["examples/hello.mjs"], clone, env)).toBe("hello\n");
   await start.signal("SIGKILL");
   await until(async () => (await statusOf("/health/live")) === undefined);
+});
+
+test("npm run install:global gives a dister that works from any directory, also when the clone is gone", async () => {
+  const clone = await freshClone();
+  const prefix = mkdtempSync(join(tmpdir(), "dister-prefix-"));
+  onTestFinished(() => rmSync(prefix, { recursive: true }));
+  await run("npm", ["run", "install:global", "--", "--prefix", prefix], clone);
+  rmSync(clone, { recursive: true, maxRetries: 5 });
+  expect(await run(join(prefix, "bin/dister"), ["version"], tmpdir())).toBe(`${currentVersion()}\n`);
 });
 
 const pnpm = (clone: string, ...args: string[]) => run(process.execPath, ["tools/pnpm.mjs", ...args], clone);

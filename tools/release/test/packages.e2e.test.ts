@@ -1,12 +1,12 @@
 // The packed packages, all in one project. registry.deep.test.ts publishes them, and installs each alone.
 
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { startTestCluster } from "@dister/daemon/testing";
+import { reservePorts, startTestCluster } from "@dister/daemon/testing";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { describe, expect, inject, it } from "vitest";
-import { readmeExample } from "../src/readme-example.ts";
+import { readmeExamples } from "../src/readme-example.ts";
 import { run } from "../src/run.ts";
 import { deadLinks, ROOT } from "../src/staged.ts";
 import { install } from "./application-project.ts";
@@ -52,13 +52,17 @@ it.each(publicPackages)("the README of $name says how to install its tarball, an
 
 it.each(libraries)("the example in the README of $name runs", (staged) => runExample(staged, project));
 
-it("the example in the README of the repository prints what its comments say, and ends", async () => {
+it("each program in the README of the repository prints what its comments say, or passes its test", async () => {
   await using cluster = await startTestCluster();
-  const example = readmeExample(ROOT);
-  const printed = await run("node", ["--input-type=module", "--eval", example], project, {
-    DISTER_URL: cluster.urls[0]!,
-  });
-  expect(printed.trimEnd().split("\n")).toEqual(example.match(/(?<=\/\/ prints: ).*/g));
+  const env = { DISTER_URL: cluster.urls[0]!, ADDRESS: `127.0.0.1:${(await reservePorts(1))[0]}` };
+  const programs = readmeExamples(ROOT);
+  expect(programs).toHaveLength(4);
+  for (const program of programs) {
+    writeFileSync(join(project, "try.mjs"), program);
+    const printed = await run("node", ["try.mjs"], project, env);
+    if (program.includes("node:test")) expect(printed).toMatch(/ pass 1$/m);
+    else expect(printed.trimEnd().split("\n")).toEqual(program.match(/(?<=\/\/ prints: ).*/g));
+  }
 });
 
 it("the types of all entries compile without skipLibCheck", async () => {

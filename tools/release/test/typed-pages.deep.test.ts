@@ -19,8 +19,9 @@ const HAS_PATRONI = ["patroni", "dig"].every((name) => isInstalled(name)) && exi
 async function afterStart(): Promise<Terminal> {
   const terminal = new Terminal();
   for (const name of ["apps", "examples"]) symlinkSync(join(ROOT, name), join(terminal.directory, name));
-  const [alias] = blocksOf(TUTORIAL, "Start a cluster")[1]!;
-  await terminal.type(alias!, "dister up --consul > start.log 2>&1 &");
+  // clone.deep.test.ts covers `npm run install:global`, which would change this machine.
+  await terminal.type('alias dister="node apps/cli/bin/dister.js"');
+  await terminal.type("dister up --consul > start.log 2>&1 &");
   await until(() => killCommandOf(terminal));
   return terminal;
 }
@@ -44,24 +45,24 @@ describe.skipIf(!canOpenTerminals())("after npm start", () => {
     expect(await terminal.type(...section("Write a key"))).toContain("hello");
 
     await terminal.type(...section("Register a service"));
-    await poll("dister service get memcache --table | grep -c passing").toBe("2");
+    await poll("dister service get web --table | grep -c passing").toBe("2");
     const [kill, watch, explain, checks, restart] = section("Stop a server");
     await terminal.type(kill!, `${watch} > watch.log &`);
-    await poll("cat watch.log").toMatch(/11211.*critical|critical.*11211/);
-    await poll(explain!).toContain("11212");
+    await poll("cat watch.log").toMatch(/8001.*critical|critical.*8001/);
+    await poll(explain!).toContain("8002");
     expect(await terminal.type(checks!)).toMatch(/refused/i);
     await terminal.type(restart!);
-    await poll("dister service get memcache --table | grep -c passing").toBe("2");
+    await poll("dister service get web --table | grep -c passing").toBe("2");
 
     const [drain, balance, undrain] = section("Take an instance out of service");
     await terminal.type(drain!);
-    expect(await terminal.type(`for i in 1 2 3 4 5 6; do ${balance}; done`)).toMatch(/^(?!.*11212).*11211/s);
+    expect(await terminal.type(`for i in 1 2 3 4 5 6; do ${balance}; done`)).toMatch(/^(?!.*8002).*8001/s);
     await terminal.type(undrain!);
-    await poll(balance!).toContain("11212");
+    await poll(balance!).toContain("8002");
 
     const [get, status] = section("Kill the leader");
     expect(await terminal.type((await killCommandOf(terminal))!, get!)).toContain("hello");
-    await poll(`${status} | grep -E "^(critical|warning)"`).toMatch(/^critical +sites is down[^\n]*$/);
+    await poll(status!).toMatch(/^previous .*3 of 3 voters working(?!.*^(critical|warning))/ms);
   });
 
   test("the filler of the guide for secrets clears a purged password from all data directories", async () => {

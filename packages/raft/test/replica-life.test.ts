@@ -1,4 +1,5 @@
 // Tests what the README says about when the functions and events of a replica run, and about the snapshot of `close`.
+import { NO_LOGGER } from "@dister/types";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { watch } from "./memory-node.ts";
 import { type Host, Lab } from "./replica-lab.ts";
@@ -188,6 +189,17 @@ describe("the snapshot of close", () => {
 });
 
 describe("the order of calls", () => {
+  test("a wait for a leader after a restart without a majority logs once what is missing", async () => {
+    const [host, ...others] = await lab.cluster(3);
+    for (const other of others) await other.stop();
+    const warn = vi.fn();
+    await host.start({ logger: { ...NO_LOGGER, warn } });
+    await expect(lab.run(host.replica.waitForLeader({ timeoutMs: 25_000 }))).rejects.toThrow("took longer");
+    expect(warn.mock.calls.filter(([event]) => event === "a call is still waiting")).toEqual([
+      [expect.anything(), { call: "waitForLeader", reason: expect.stringContaining("no connection to host") }],
+    ]);
+  });
+
   test("a start restores and applies what the replica knows, and waitForLeader adds the rest", async () => {
     const [leader, host] = await lab.cluster(3);
     await lab.write(host, 9);

@@ -1,6 +1,6 @@
 // The time limit, the cancellation, and the retries that all calls of a replica share.
 
-import { type Clock, DisterError, isDisterError } from "@dister/types";
+import { type Clock, DisterError, isDisterError, type Logger } from "@dister/types";
 import { accepts, invalidArgument, TIMER_MS_MAX } from "@dister/types/internal/arguments";
 import { sleep } from "@dister/types/internal/timers";
 
@@ -56,18 +56,21 @@ type Ending = "DISTER_ERR_TIMEOUT" | "DISTER_ERR_CANCELED" | "DISTER_ERR_STOPPED
 /** The open calls of a replica. After `stop`, all open and new calls are rejected. */
 export class Requests {
   readonly #clock: Clock;
+  readonly #logger: Logger;
   readonly #open = new Set<() => void>();
   readonly #whyWaiting: () => DisterError;
   #stopped: { readonly cause: unknown } | undefined;
 
   /** @param whyWaiting - explains the timeout of a call that has had no failed attempt. */
-  constructor(clock: Clock, whyWaiting: () => DisterError) {
+  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, whyWaiting: () => DisterError) {
     this.#whyWaiting = whyWaiting;
+    this.#logger = logger;
     this.#clock = clock;
   }
 
   /**
-   * Runs work until it settles, the time is up, the signal aborts, or the replica stops.
+   * Runs work until it settles, the time is up, the signal aborts, or the replica stops. A call that outlasts the default time
+   * limit logs once why it waits.
    * @param call - the name of the method for messages, and its default time limit.
    */
   async run<T>(
@@ -90,6 +93,12 @@ export class Requests {
       end("DISTER_ERR_TIMEOUT", `took longer than ${timeoutMs} ms`, request.obstacle);
     };
 
+    const explain = (): void => {
+      const reason = (request.obstacle ?? this.#whyWaiting()).message;
+      this.#logger.warn("a call is still waiting", { call: call.name, reason });
+    };
+
+    const explaining = timeoutMs > TIMEOUT_MS ? this.#clock.setTimer(TIMEOUT_MS, explain) : undefined;
     const timer = timeoutMs > TIMER_MS_MAX ? undefined : this.#clock.setTimer(timeoutMs, expire);
     signal?.addEventListener("abort", cancel);
     this.#open.add(stop);
@@ -100,6 +109,7 @@ export class Requests {
       return await promise;
     } finally {
       timer?.cancel();
+      explaining?.cancel();
       signal?.removeEventListener("abort", cancel);
       this.#open.delete(stop);
     }

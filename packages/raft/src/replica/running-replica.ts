@@ -61,7 +61,7 @@ export class RunningReplica<Result> extends EventEmitter<ReplicaEvents> implemen
     const findLeader = this.#findLeader;
     this.address = parts.address;
     this.#parts = parts;
-    this.#requests = new Requests(parts.clock, () => this.#whyWaiting());
+    this.#requests = new Requests(parts, () => this.#whyWaiting());
     this.#commands = new Commands({ ...parts, requests: this.#requests, findLeader });
     this.#members = new Members({ ...parts, findLeader });
     this.#bootstrap = new Bootstrap({

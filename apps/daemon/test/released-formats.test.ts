@@ -6,7 +6,9 @@ import { expect, test } from "vitest";
 import { savedDirectory, savedVersions } from "./upgrade/saved-data.ts";
 
 /** A release with a new state version adds a row. No row ever changes. */
-const RELEASED: readonly { release: string; stateVersion: number; sha256: string }[] = [];
+const RELEASED: readonly { release: string; stateVersion: number; sha256: string }[] = [
+  { release: "0.6.0", stateVersion: 5, sha256: "dfec37cd96b74436a4280e0533220d9c09743b2ada861427e86b39f04db1329e" },
+];
 
 test("every saved state version before the present one has been released", () => {
   const earlier = savedVersions().filter((version) => version < STATE_VERSION);

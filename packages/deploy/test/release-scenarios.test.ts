@@ -78,6 +78,60 @@ test("no change of variables, restart, or rollback runs it", async () => {
   expect(released(site).sort()).toEqual(["v2", "v3"]);
 });
 
+describe("with rerun", () => {
+  const commit = "a".repeat(40);
+  const rerun = { releaseCommand: "rerun" } as const;
+
+  test.for([
+    ["a fetch of its commit", { fetch: "get $COMMIT" }],
+    ["no fetch", { fetch: undefined }],
+    ["the strategy recreate", { fetch: "get $COMMIT", strategy: "recreate" }],
+  ] as const)("a deploy of the current release runs the command that was skipped, with %s", async ([, own]) => {
+    const site = await Site.running();
+    const change = { release: "v2", commit, settings: { ...settings, ...own } };
+    await site.deploy(change, { releaseCommand: "skip" });
+    const { status, plan } = await site.deploy(change, rerun);
+    expect([status, released(site), plan.isRecreate]).toEqual(["done", ["v2"], "strategy" in own]);
+  });
+
+  test.for([
+    [undefined, "warn"],
+    ["rollback", "rollback"],
+  ] as const)("and bake: %s, the running bake goes on with the mode %s", async ([bake, mode]) => {
+    const site = await Site.running();
+    const change = { release: "v2", commit, settings: { ...settings, bake, fetch: "get $COMMIT" } };
+    await site.deploy(change, { releaseCommand: "skip" });
+    await site.deploy(change, rerun);
+    const now = await site.read();
+    expect([now.head!.bakeTarget?.release, api.bakeMode(now.head!.bake!, now.bake!)]).toEqual(["v1", mode]);
+  });
+
+  test("a change that would not run the command is refused", async () => {
+    const site = await Site.running();
+    await expect(site.deploy({ release: "v2" }, rerun)).rejects.toThrow("has no release command");
+    await site.deploy(V2);
+    const advice = "dister deploy shop v2 --rerun-release-command";
+    await expect(site.deploy({ variables: { A: "2" } }, rerun)).rejects.toThrow(advice);
+    await expect(site.finish(api.restart(site.client, "shop", { ...site.parts, ...rerun }))).rejects.toThrow(advice);
+  });
+});
+
+test("a deploy with skip ends the doubt about an outcome although it changes nothing", async () => {
+  const site = await Site.running();
+  const current = { release: "v2", commit: "a".repeat(40), settings: { ...settings, fetch: "get $COMMIT" } };
+  const skip = { releaseCommand: "skip" } as const;
+  await site.deploy(current, skip);
+  site.script("v3", { taskMs: 60_000 });
+  const change = { service: "shop", release: "v3", commit: "b".repeat(40) };
+  const lost = api.deploy(site.client, change, site.parts).catch(() => undefined);
+  await site.until(() => released(site).length > 0);
+  site.machines.find((one) => one.released.length > 0)!.reboot();
+  await site.finish(lost);
+  await site.deploy({ variables: {} }, skip);
+  expect(await statusOf(site)).toBe("unknown");
+  expect([(await site.deploy(current, skip)).status, await site.problems()]).toEqual(["unchanged", []]);
+});
+
 describe("while it runs", () => {
   test("an abort does not end it, a rollback works, and the next deploy waits", async () => {
     const { site, result } = await releasing();

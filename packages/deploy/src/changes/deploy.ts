@@ -36,7 +36,6 @@ import {
   headWith,
   holdFor,
   type JobWrites,
-  NO_JOB,
   nextVersionNumber,
   type Stored,
   storeHead,
@@ -252,7 +251,7 @@ async function planChange(
   const earlier = versions.filter(({ number }) => number < current.number).reverse();
   const { variables, warnings } = await context.persist(() => editedVariables(context, [current, ...earlier], request));
   const runId = context.newId();
-  const flags = { skipsReleaseCommand: options.releaseCommand === "skip", isForced: options.force === true };
+  const flags = { releaseCommand: options.releaseCommand, isForced: options.force === true };
   const { kind, content, isUnchanged } = draft(stored, { ...request, ...flags, variables }, runId);
   const drafted: Version = { number: nextVersionNumber(stored), kind, runId, ...content, ...context.stamp };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
@@ -260,11 +259,11 @@ async function planChange(
   const isRecreate = !isUnchanged && needsRecreate(stored, drafted);
   const version = isUnchanged ? current : { ...drafted, generation: isRecreate ? drafted.number : current.generation };
   const changes = changesBetween(current, version);
-  const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
+  const job = planJob(context, { application: stored, version, isDeploy: request.kind === "deploy" }, options);
   const bake =
     isUnchanged || isRecreate
       ? undefined
-      : continuedBake(stored, version, { expect: options.expect, newId: `${version.runId}-target` });
+      : continuedBake(stored, version, { expect: options.expect, hasJob: job.runs, newId: `${version.runId}-target` });
   const plan = {
     service,
     before,
@@ -382,15 +381,16 @@ async function store(
 ): Promise<DeployResult | undefined> {
   const { version, before = NO_VERSION } = plan;
   const isNew = version !== before;
-  if (isNew) {
-    const operations = [
-      ...closeRollout(stored, "", version.at),
-      ...storeHead(stored, headWith(stored, version, context.newId()), bake),
-      ...job.operations,
-      ...holdFor(stored, version, job),
-    ];
-    if ((await context.write([...unchanged(stored), ...job.compare], operations)) === undefined) return undefined;
-  }
+  const operations = isNew
+    ? [
+        ...closeRollout(stored, "", version.at),
+        ...storeHead(stored, headWith(stored, version, context.newId()), bake),
+        ...job.operations,
+        ...holdFor(stored, version, job),
+      ]
+    : job.operations;
+  if (operations.length > 0 && (await context.write([...unchanged(stored), ...job.compare], operations)) === undefined)
+    return undefined;
   return {
     status: isNew ? "stored" : "unchanged",
     plan,

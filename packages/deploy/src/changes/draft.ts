@@ -19,13 +19,14 @@ import { refused } from "../rollout/operation.ts";
 import { isCurrentRejected } from "../rollout/plan.ts";
 import type { Stored } from "../rollout/writes.ts";
 import type { Settings } from "../settings/settings.ts";
+import type { ReleaseCommandOptions } from "./release-command.ts";
 
 /** What a command asks for. The release and the settings stay as they are, unless they are given. */
 interface Wish extends Omit<Code, "fetchId">, Pick<Version, "kind"> {
   readonly settings?: Settings | undefined;
   /** All variables of the new version. */
   readonly variables: Variables;
-  readonly skipsReleaseCommand: boolean;
+  readonly releaseCommand: ReleaseCommandOptions["releaseCommand"];
   readonly isForced: boolean;
 }
 
@@ -70,7 +71,7 @@ export function draft(application: Stored, wish: Wish, runId: string): Draft {
   }
   const code = need === "fetch" ? { ...named, fetchId: fetchIdOf(runId) } : codeOf(current);
   const content = { ...code, variables, settings };
-  const endsHold = application.isHeld && wish.skipsReleaseCommand;
+  const endsHold = application.isHeld && wish.releaseCommand === "skip";
   if (endsHold || !isSameContent(current, content)) return { kind, content, isUnchanged: false };
   // A version that has failed must pass a rollout before any command succeeds with it.
   return {
@@ -91,6 +92,8 @@ function needOf(application: Stored, wish: Wish): "fetch" | "restart" | "nothing
   if ((release ?? current.release) === undefined) return "nothing";
   if (FETCH_SETTINGS.some((name) => !isDeepStrictEqual(settings[name], current.settings[name]))) return "fetch";
   if (release === undefined) return "nothing";
+  // The release command belongs to a fetch, and so does the stop of `recreate` that must come before it.
+  if (wish.releaseCommand === "rerun") return "fetch";
   // A release that does not work may succeed at a second attempt.
   const isBroken = (isHeld && !awaitsJob(application)) || isCurrentRejected(instances);
   if (release !== current.release || commit !== current.commit || isBroken) return "fetch";

@@ -14,40 +14,60 @@ import {
 import { UNKNOWN_JOB_ADVICE } from "../records/problems.ts";
 import { jobText, pendingJob } from "../records/release-job.ts";
 import type { Version } from "../records/version.ts";
-import { Context, type OperationOptions } from "../rollout/operation.ts";
+import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { type JobWrites, NO_JOB } from "../rollout/writes.ts";
 
 export interface ReleaseCommandOptions {
   /**
-   * `skip` leaves out the release command. `rerun` runs it although the outcome of an earlier one is unknown. After such an
-   * outcome, a change that has a release command needs one of the two.
+   * `skip` leaves out the release command. `rerun` runs it also for the current release, and a change that cannot run it is
+   * refused. After an unknown outcome, a change that has a release command needs one of the two.
    */
   readonly releaseCommand?: "rerun" | "skip" | undefined;
 }
 
+interface JobRequest {
+  readonly application: Application;
+  /** The new version, or the current one if nothing changes. */
+  readonly version: Version;
+  /** False for a restart, and for a change of variables. */
+  readonly isDeploy: boolean;
+}
+
 /**
- * Returns what a new version needs. A release needs its command once, so a later change of that release needs it only if the
+ * Returns what a change needs. A release needs its command once, so a later change of that release needs it only if the
  * command has not succeeded yet.
- * @throws DisterError `DISTER_ERR_RELEASE_COMMAND_UNKNOWN` if a person must first decide about an unknown outcome.
+ * @throws DisterError `DISTER_ERR_RELEASE_COMMAND_UNKNOWN` if a person must first decide about an unknown outcome;
+ * `DISTER_ERR_INVALID` for a `rerun` that would run nothing.
  */
 export function planJob(
   context: Context,
-  { application, version }: { readonly application: Application; readonly version: Version },
+  { application, version, isDeploy }: JobRequest,
   { releaseCommand: choice }: ReleaseCommandOptions,
 ): JobWrites {
   const { service, head, isHeld, jobIndex } = application;
-  const isNewRelease = version.release !== undefined && (version.fetchId !== head?.current.fetchId || isHeld);
-  if (!isNewRelease || version.settings.releaseCommand === undefined) return NO_JOB;
+  const { job: key } = deployKeys(service);
+  const compare = [{ key, modifyIndex: jobIndex }];
   const last = releaseJobOf(application);
+  const hasCommand = version.release !== undefined && version.settings.releaseCommand !== undefined;
+  const isNewRelease = version.fetchId !== head?.current.fetchId || (isHeld && version.runId !== head!.current.runId);
+  const isDue = hasCommand && isNewRelease;
+  if (choice === "skip") {
+    const endsDoubt = last?.status === "unknown" && (isDue || isDeploy);
+    return endsDoubt ? { runs: false, compare, operations: [{ op: "delete", key }] } : NO_JOB;
+  }
+  if (choice === "rerun" && !isDue) {
+    const reason = hasCommand
+      ? `only a deploy runs the release command again: ${commandLine("deploy", service, version.release!)} --rerun-release-command`
+      : `this version of ${service} has no release command to run again`;
+    throw refused(`nothing was changed, because ${reason}`);
+  }
+  if (!isDue) return NO_JOB;
   if (last?.status === "unknown" && choice === undefined) {
     const reason = jobText(last);
     const message = `${reason}, so nothing was changed. ${UNKNOWN_JOB_ADVICE}`;
     throw new DisterError("DISTER_ERR_RELEASE_COMMAND_UNKNOWN", { reason }, { message });
   }
-  const { job: key } = deployKeys(service);
-  const compare = [{ key, modifyIndex: jobIndex }];
-  if (choice !== "skip") return { runs: true, compare, operations: [putPending(context, version)] };
-  return last?.status === "unknown" ? { runs: false, compare, operations: [{ op: "delete", key }] } : NO_JOB;
+  return { runs: true, compare, operations: [putPending(context, version)] };
 }
 
 /**

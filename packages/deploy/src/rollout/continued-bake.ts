@@ -18,12 +18,13 @@ export interface NextBake {
 
 /**
  * Returns how the running bake goes on with a new version, or undefined if it ends.
- * @param given - the routes that this one change expects, and the `runId` for a target that has never run.
+ * @param given - the routes that this one change expects, whether it runs the release command, and the `runId` for a target that has
+ * never run.
  */
 export function continuedBake(
   { head, bake }: Pick<DeployState, "head" | "bake">,
   version: Version,
-  given: Pick<ChangeSettings, "expect"> & { readonly newId: string },
+  given: Pick<ChangeSettings, "expect"> & { readonly newId: string; readonly hasJob?: boolean },
 ): NextBake | undefined {
   if (head?.bake === undefined || bake === undefined || !isSameSource(version, head.current)) return undefined;
   const target = nextTarget(head, version, given.newId);
@@ -33,7 +34,8 @@ export function continuedBake(
   const keepsStrategy = Object.keys(version.settings.processes).every(
     (type) => replacementOf(version.settings, type) === replacementOf(head.current.settings, type),
   );
-  const isSafe = !head.bake.isFormerFinal && keepsStrategy;
+  const isMigrated = head.bake.isFormerFinal || (given.hasJob && version.settings.bake !== "rollback");
+  const isSafe = !isMigrated && keepsStrategy;
   const policy: BakePolicy = {
     ...head.bake,
     mode: isSafe && wanted !== "warn" ? head.bake.mode : "warn",

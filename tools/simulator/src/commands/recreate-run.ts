@@ -114,7 +114,8 @@ export class RecreateRun {
     const caller = { link: { isCut: false }, ending: new AbortController() };
     const client = site.cluster.connect(caller.link);
     const force = random.chance(0.15);
-    const options = { ...site.parts, force, signal: caller.ending.signal, releaseCommand: "rerun" } as const;
+    const releaseCommand = this.#settings.releaseCommand === undefined ? undefined : "rerun";
+    const options = { ...site.parts, force, signal: caller.ending.signal, releaseCommand } as const;
     const change = { service: "shop", release: `v${this.#newest}` };
     this.#steps.push(`deploy ${change.release}${force ? " --force" : ""}, with the flaw: ${flaw}`);
     const running = this.#hasLink ? restart(client, "shop", options) : deploy(client, change, options);

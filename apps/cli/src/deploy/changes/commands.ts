@@ -208,7 +208,7 @@ export function changing(command: Command): Command {
     .addOption(
       new Option(
         "--rerun-release-command",
-        "Run the release command although the outcome of the last one is unknown",
+        "Run the release command also for the current release, or after an unknown outcome",
       ).conflicts("skipReleaseCommand"),
     )
     .option("--wait", "Stay until the bake has ended, and fail after an automatic rollback or an alert")

@@ -136,6 +136,14 @@ describe("a good deploy", () => {
       signal: { aborted: true },
     });
   });
+
+  test("is verified although its release is already current", async () => {
+    const site = await Site.running(1);
+    const change = { release: "v2", commit: "a".repeat(40), settings: { ...SETTINGS, fetch: "get $COMMIT" } };
+    await site.deploy(change, { force: true });
+    expect((await site.deploy(change)).status).toBe("unchanged");
+    await expect(site.deploy(change, { verify: () => false })).rejects.toThrow("the verification failed");
+  });
 });
 
 describe("a bad deploy is rolled back", () => {

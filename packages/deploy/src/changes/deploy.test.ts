@@ -15,7 +15,7 @@ import {
   WrittenShop,
 } from "../../test/written-shop.ts";
 import type { InstanceReport } from "../records/report.ts";
-import { changesBetween, NO_VERSION } from "../records/version.ts";
+import { changesBetween } from "../records/version.ts";
 import type { RolloutProgress } from "../rollout/driver.ts";
 import { type Change, type DeployOptions, deploy, RolloutError, readForChange, restart } from "./deploy.ts";
 
@@ -268,7 +268,7 @@ describe("a version that is stored untried", () => {
 
   test("is not stored if it is as empty as no version at all", async () => {
     const shop = new WrittenShop();
-    expect(await shop.deploy({ variables: {} })).toMatchObject({ status: "unchanged", plan: { version: NO_VERSION } });
+    await expect(shop.deploy({ variables: {} })).rejects.toMatchObject(refusal("SERVICE_NOT_FOUND"));
     expect(shop.writes).toEqual([]);
   });
 

@@ -23,6 +23,7 @@ import { Context, isOutage, notFound, type OperationOptions, refused } from "../
 import {
   activeInstances,
   forcedRules,
+  isOutdated,
   previewStages,
   type RolloutRules,
   rulesFor,
@@ -205,6 +206,8 @@ async function makeVersion(client: DeployClient, request: Request, options: Depl
   const context = new Context(client, request.service, options);
   const wrong = valueProblem(CHANGE_SETTINGS, options);
   if (wrong !== undefined) throw refused(wrong.message);
+  if (options.force && options.verify !== undefined)
+    throw refused("--force stores the version untried, so --verify would not run. Leave out one of the two");
   await firstRead(context);
   for (let awaitedJob: string | undefined; ; ) {
     const stored = await readSettled(context, options);
@@ -242,16 +245,13 @@ async function planChange(
 ): Promise<Planned> {
   const { service, head, instances, versions } = stored;
   const before = head?.current;
-  if (before === undefined && instances.length === 0 && request.kind !== "env" && request.settings === undefined) {
-    // A pipeline with a mistyped name must fail.
-    const message = `${service} has neither a version nor an instance of dister run. Check the name, or deploy it with a dister.yaml`;
-    throw notFound(service, message);
-  }
+  assertHasSubject(stored, request, options);
   const current = before ?? NO_VERSION;
   const earlier = versions.filter(({ number }) => number < current.number).reverse();
   const { variables, warnings } = await context.persist(() => editedVariables(context, [current, ...earlier], request));
   const runId = context.newId();
-  const flags = { releaseCommand: options.releaseCommand, isForced: options.force === true };
+  const { releaseCommand, force, verify } = options;
+  const flags = { releaseCommand, isForced: force === true, hasVerification: verify !== undefined };
   const { kind, content, isUnchanged } = draft(stored, { ...request, ...flags, variables }, runId);
   const drafted: Version = { number: nextVersionNumber(stored), kind, runId, ...content, ...context.stamp };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
@@ -279,6 +279,28 @@ async function planChange(
   };
   const planned = { stored, job, bake, plan };
   return isUnchanged ? planned : withRollout(planned, options);
+}
+
+/** @throws DisterError if a change would succeed although it has nothing to act on. */
+function assertHasSubject(stored: Stored, { kind, settings, variables = {} }: Request, options: DeployOptions): void {
+  const { service, head, instances, others, isHeld } = stored;
+  const canCreate =
+    settings !== undefined || (kind === "env" && Object.values(variables).some((one) => one !== undefined));
+  if (head === undefined && instances.length === 0 && !canCreate) {
+    // A pipeline with a mistyped name must fail.
+    const message = `${service} has neither a version nor an instance of dister run. Check the name, or deploy it with a dister.yaml`;
+    throw notFound(service, message);
+  }
+  if (options.force || others.length > 0) return;
+  if (options.verify !== undefined && instances.length === 0) {
+    const message = `no instance of ${service} is running, so --verify cannot run. To store the change untried, leave that option out`;
+    throw refused(message, "DISTER_ERR_INSTANCE_ABSENT");
+  }
+  // A restart also repeats a release command or a start that has failed.
+  if (kind === "restart" && !isHeld && instances.every((one) => one.report?.count === 0 && !isOutdated(one))) {
+    const message = `${service} has no process to restart; see "${commandLine("ps", service)}"`;
+    throw refused(message, "DISTER_ERR_NOTHING_TO_DO");
+  }
 }
 
 /** Adds the rules and the stages of a rollout, unless the version is stored untried. */

@@ -64,7 +64,7 @@ const rollBack: Step = (shop) => shop.rollback();
 const forgetFirst: Step = async (shop) => shop.cluster.records.delete(listKey(`${PREFIX}versions/`, 1));
 
 test.for<[string, "stored" | "unchanged", Step[]]>([
-  ["a restart", "unchanged", [(shop) => shop.finish(restart(shop.client, "shop", shop.parts))]],
+  ["a restart", "unchanged", [(shop) => shop.finish(restart(shop.client, "shop", { ...shop.parts, force: true }))]],
   ["a new sealed variable", "unchanged", [(shop) => shop.deploy({ variables: { DB: "sealed:0123abcd:AAAA" } })]],
   ["a rollback to it", "unchanged", [deployOther, rollBack]],
   ["a new variable", "stored", [setTheme]],

@@ -28,6 +28,7 @@ interface Wish extends Omit<Code, "fetchId">, Pick<Version, "kind"> {
   readonly variables: Variables;
   readonly releaseCommand: ReleaseCommandOptions["releaseCommand"];
   readonly isForced: boolean;
+  readonly hasVerification: boolean;
 }
 
 interface Draft {
@@ -73,12 +74,9 @@ export function draft(application: Stored, wish: Wish, runId: string): Draft {
   const content = { ...code, variables, settings };
   const endsHold = application.isHeld && wish.releaseCommand === "skip";
   if (endsHold || !isSameContent(current, content)) return { kind, content, isUnchanged: false };
-  // A version that has failed must pass a rollout before any command succeeds with it.
-  return {
-    kind: "restart",
-    content,
-    isUnchanged: kind !== "restart" && need === "nothing" && !hasCurrentFailed(application),
-  };
+  // A version that has failed must pass a rollout before any command succeeds with it. A verification runs only in a rollout.
+  const needsRollout = hasCurrentFailed(application) || (kind === "deploy" && wish.hasVerification);
+  return { kind: "restart", content, isUnchanged: kind !== "restart" && need === "nothing" && !needsRollout };
 }
 
 /**

@@ -60,7 +60,7 @@ export async function reconcile(
     const stored = await readWithLists(client, service, { signal: options.signal });
     if (driftText(stored) === undefined)
       throw refused(
-        `the machines and the cluster agree about ${service}, so there is nothing to decide`,
+        `no machine reports another version of ${service} than the cluster, so there is nothing to decide`,
         "DISTER_ERR_NOTHING_TO_DO",
       );
     const { head, more } =

@@ -73,7 +73,10 @@ export async function editedVariables(
     for (const [name, value] of secrets) next.set(name, await seal({ service, name, value }, publicKey));
   }
   const variables = sortedVariables(next);
-  return { variables, warnings: secretWarnings(secrets, { before, variables }) };
+  const missing = Object.entries(edits.variables ?? {})
+    .filter(([name, value]) => value === undefined && !Object.hasOwn(before, name))
+    .map(([name]) => `${service} has no variable ${name} to remove`);
+  return { variables, warnings: [...missing, ...secretWarnings(secrets, { before, variables })] };
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if a new secret also occurs in a plain value. */

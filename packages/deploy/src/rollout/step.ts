@@ -458,7 +458,9 @@ function warningsOf(state: RolloutState, instances: readonly RunningInstance[]):
     .map((one) => ({ name: `${one.name} (${isOutdated(one) ? "outdated" : one.state})` }));
   if (skipped.length > 0)
     warnings.push(`skipped ${namesText(skipped)}; a skipped instance switches to the new version as soon as it can`);
-  if (state.rules.soakMs.compare > 0 && state.rules.policy === undefined)
+  if (state.chosen.every((choice) => instanceOf(choice, instances)?.report?.count === 0))
+    warnings.push("no process has tried the change, because no instance has one to run");
+  else if (state.rules.soakMs.compare > 0 && state.rules.policy === undefined)
     warnings.push("this rollout has judged no requests, so only its checks have passed");
   return warnings;
 }

@@ -85,7 +85,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_RELEASE_COMMAND_UNKNOWN: rejected(409, "the outcome of the release command is unknown; rerun or skip it"),
   DISTER_ERR_NO_KEYPAIR: rejected(409, "the service has no key pair; run dister keypair create"),
   DISTER_ERR_NO_ROLLBACK_TARGET: rejected(409, "there is no such version to return to; name another"),
-  DISTER_ERR_NOTHING_TO_DO: rejected(409, "there is nothing to abort, accept, dismiss, or reconcile"),
+  DISTER_ERR_NOTHING_TO_DO: rejected(409, "there is nothing to abort, accept, dismiss, reconcile, or restart"),
 
   // Table: Leaders and outcomes
   DISTER_ERR_NO_LEADER: misdirected(503, "leader not found, please try again after leader election done"),

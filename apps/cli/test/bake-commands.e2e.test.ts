@@ -86,6 +86,17 @@ test("--wait exits with 0 after a bake without an alert", async () => {
   expect([await waiting.ended, waiting.out]).toEqual([0, expect.stringContaining("\npassed: r2 (#3)")]);
 });
 
+test.for([
+  ["changes nothing", "same", ["A=1"]],
+  ["is stored untried", "forced", ["A=2", "--force"]],
+] as const)("--wait says that it waits for the running bake after a change that %s", async ([, service, words]) => {
+  await onBake(service);
+  const waiting = start("env", "set", service, ...words, "--wait");
+  await expect.poll(() => waiting.err).toContain("waiting until the bake of r2");
+  await outputOf("rollback", service, "r1");
+  expect(await waiting.ended).toBe(11);
+});
+
 test("--wait prints an alert at once, and exits with 13 at the end", async () => {
   const bake = await onBake("alarming");
   const waiting = await bake.wait();

@@ -238,6 +238,13 @@ test("destroy lists what goes, refuses while the application runs, and leaves it
   expect((await destroy("--yes")).code).toBe(4);
 });
 
+test("destroy exits with 14, and names the host, if a host has not uninstalled the application", async () => {
+  await store("left", "NAME=a");
+  const { code, stdout } = await checkout("left", "hosts: [one, dead]")("dister destroy --yes").ended;
+  expect([code, await currentOf("left")]).toEqual([14, undefined]);
+  expect(stdout).toMatch(/may still be installed on .*dead\n.*dister run --uninstall left/);
+});
+
 test("service rm refuses a service until its dister run has stopped, and warns that an instance returns", async () => {
   const { id, stop } = await startService("kept", 1);
   const sh = checkout("kept");

@@ -35,7 +35,7 @@ export const EXIT = Object.freeze({
   rolloutAborted: 11,
   /**
    * `status`: the node is ready, but there is a problem, such as a dead member, a failing backup, or a version that was rolled
-   * back. `reconcile`: a machine has drifted. `--wait`: the bake has raised an alert.
+   * back. `reconcile`: a machine has drifted, or cannot be compared. `--wait`: the bake has raised an alert.
    */
   problem: 13,
   /** A change of a service is stored, but an instance has not followed it. The output names the instance. */

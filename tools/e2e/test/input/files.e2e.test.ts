@@ -94,7 +94,7 @@ test.each([
 ])("a wrong %s in the working directory is refused, and nothing is stored", async (name, error) => {
   const cwd = directoryWith({ [name]: `service: typo\n${WEB}saok: 1s\n` });
   expect(await run("dister deploy typo v1", cwd)).toMatchObject({ code: 2, stderr: expect.stringMatching(error) });
-  expect((await run("dister history typo", cwd)).stdout).toBe("typo has no history\n");
+  expect(await run("dister history typo", cwd)).toMatchObject({ code: 4, stdout: "" });
 });
 
 test("`dister service import` names the fields of Consul that it does not import", async () => {

@@ -4,6 +4,7 @@ import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
 import type { Change, DeployResult, Plan, RolloutProgress, VerifiedStage } from "@dister/deploy";
 import {
+  type Application,
   type ChangeSettings,
   type Content,
   type FollowOptions,
@@ -161,7 +162,7 @@ export async function runChange(
     onPlan(plan: Plan) {
       planned = plan;
       showCluster(session);
-      for (const warning of plan.warnings) warn(io, warning);
+      for (const warning of [...plan.warnings, ...idleOptionWarnings(plan, flags)]) warn(io, warning);
       showChanges(plan.before ?? NO_VERSION, plan.version, flags, session);
       if (!session.json && plan.version !== (plan.before ?? NO_VERSION))
         io.stdout.write(`${[...strategyLines(plan), policyText(plan)].join("\n")}\n\n`);
@@ -175,10 +176,15 @@ export async function runChange(
     const result = await (isRestart ? restart(client, service, options) : deploy(client, change, options));
     const { status, plan } = result;
     const reply = replyTo(result, flags);
-    if (!flags.wait || reply.exitCode || (status !== "done" && status !== "unchanged")) return reply;
+    if (!flags.wait || reply.exitCode || status === "planned") return reply;
     display.conclude(reply.text);
-    const waiting = { ...watch.options, onBake: display.showBake.bind(display) };
-    return await replyAfterBake(client, { plan, data: reply.data as object, retry: retryOf(plan) }, waiting);
+    const onBake = (application: Application): void => {
+      // The outcome of a rollout has announced its bake.
+      if (status !== "done") display.note([`waiting until the bake of ${versionText(plan.version)} has ended`]);
+      display.showBake(application);
+    };
+    const ended = { plan, data: reply.data as object, retry: retryOf(plan) };
+    return await replyAfterBake(client, ended, { ...watch.options, onBake });
   } catch (error) {
     if (error instanceof RolloutError) {
       const { rollout, following } = error;
@@ -198,6 +204,18 @@ export async function runChange(
   } finally {
     await verifying.catch(() => undefined);
   }
+}
+
+/** Names the options that were given, but have nothing to act on in this plan. */
+function idleOptionWarnings({ version, before = NO_VERSION, stages, bake }: Plan, flags: ChangeFlags): string[] {
+  const isUnchanged = version === before;
+  if (!isUnchanged && !flags.force && stages.length > 0) return [];
+  const idle = isUnchanged
+    ? (["force", "verify", "soak", "expect", "message"] as const)
+    : (["soak", ...(bake === undefined ? ["expect" as const] : [])] as const);
+  const reason = isUnchanged ? "nothing changes" : "the version is stored untried";
+  // A soak of 0 asks for nothing.
+  return idle.filter((name) => flags[name]).map((name) => `--${name} has no effect, because ${reason}`);
 }
 
 function replyTo({ status, plan, rollout, following }: DeployResult, { wait = false, purge }: ChangeFlags): Reply {

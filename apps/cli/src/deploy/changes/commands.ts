@@ -6,6 +6,7 @@ import { variableProblem } from "@dister/model/environment";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../../kv/hidden.ts";
 import { readInteger, readNonEmpty, readPath, repeatable } from "../../session/arguments.ts";
+import type { GlobalOptions } from "../../session/connection.ts";
 import { examples } from "../../session/help.ts";
 import type { Session } from "../../session/session.ts";
 import { warn } from "../../terminal/output.ts";
@@ -197,7 +198,14 @@ export function addRareCommands(program: Command, session: Session): void {
 export function deciding(command: Command): Command {
   return forService(command)
     .option("-m, --message <text>", "Reason for the change", readNonEmpty)
-    .option("--dry-run", "Only print what would happen");
+    .option("--dry-run", "Only print what would happen")
+    .hook("preAction", refuseRequestId);
+}
+
+/** For a command that chooses the ids of its writes by itself. */
+export function refuseRequestId(command: Command): void {
+  if (command.optsWithGlobals<GlobalOptions>().requestId !== undefined)
+    throw new InvalidArgumentError("this command cannot use --request-id, so it would not be applied only once");
 }
 
 /** Adds the first argument and the options of a command that makes a version with a rollout. */

@@ -60,14 +60,23 @@ export async function destroy(
   await assertRights(client, service);
   if (!yes) await confirm(`Destroy ${service}?`, io);
 
-  await uninstallEverywhere(service, hosts, session);
+  const failedHosts = await uninstallEverywhere(service, hosts, session);
   const { instances } = await readWithLists(client, service);
   assertStopped(service, instances);
   await forget(client, service, io);
-  const left = instances.map(
-    ({ name }) => `warning: if ${name} comes back, it starts its saved version. Uninstall it there`,
-  );
-  return { data, text: [`${service} is removed`, ...left].map(printable).join("\n") };
+  return { data, ...outcome(service, [...new Set([...failedHosts, ...instances.map(({ name }) => name)])]) };
+}
+
+/** @param left - the hosts that have failed to uninstall, and the instances that were absent. */
+function outcome(service: string, left: readonly string[]): Omit<Reply, "data"> {
+  if (left.length === 0) return { text: `${service} is removed` };
+  const message = printable(`${service} is removed from the cluster, but may still be installed on ${left.join(", ")}`);
+  const advice = `A machine that comes back starts its saved version. Run "sudo ${commandLine("run --uninstall", service)}" there.`;
+  return {
+    text: `${message}\n${advice}`,
+    exitCode: EXIT.notFollowed,
+    failure: { code: "DISTER_ERR_ROLLOUT", message },
+  };
 }
 
 function assertStopped(service: string, instances: readonly RunningInstance[]): void {
@@ -126,15 +135,17 @@ async function tokensOf(client: Client, service: string) {
   return { tokens, keptTokens: related.filter((token) => !tokens.includes(token)) };
 }
 
-async function uninstallEverywhere(service: string, hosts: readonly string[], { io }: Session): Promise<void> {
+/** Returns the hosts on which that has failed. */
+async function uninstallEverywhere(service: string, hosts: readonly string[], { io }: Session): Promise<string[]> {
   const results = await Promise.all(hosts.map((host) => askRemote(host, ["run", "--uninstall", service], io)));
-  for (const result of results)
-    if (result.exitCode !== EXIT.done) warn(io, `not uninstalled on ${failureLine(result)}`);
-  if (hosts.length > 0) return;
+  const failures = results.filter(({ exitCode }) => exitCode !== EXIT.done);
+  for (const failure of failures) warn(io, `not uninstalled on ${failureLine(failure)}`);
+  if (hosts.length > 0) return failures.map(({ host }) => host);
   const units = unitsOf(service);
   const { uninstall } = await import("../units/install.ts");
   for (const name of new Set(units.map((unit) => unit.name)))
     await uninstall({ service, name, instance: units.find((unit) => unit.name === name)!.instance }, {}, io);
+  return [];
 }
 
 /**

@@ -9,6 +9,7 @@ import type { Io } from "../../terminal/io.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable, simpleTable } from "../../terminal/table.ts";
 import { sinceText } from "../../terminal/units.ts";
+import { assertKnown } from "../status/applications.ts";
 import { VERDICT_WORDS } from "../text/bake-text.ts";
 import { shownVersion } from "../text/change-text.ts";
 import { outcomeText, statusText } from "../text/rollout-text.ts";
@@ -17,7 +18,9 @@ import { authorOf } from "./change.ts";
 const NAMES_SHOWN = 5;
 
 export async function showHistory(client: Client, service: string): Promise<Reply> {
-  const data = deploy.historyOf(await deploy.readWithLists(client, service));
+  const stored = await deploy.readWithLists(client, service);
+  const data = deploy.historyOf(stored);
+  if (data.length === 0) assertKnown(stored);
   const rows = data.map((entry) => {
     const { number, kind, commitSubject, at, author, token, status, message, failure, isPurged } = entry;
     const subject = kind === "deploy" && commitSubject !== message && commitSubject;

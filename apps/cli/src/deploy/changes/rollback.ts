@@ -19,6 +19,7 @@ import { repeatWithSudo } from "../../ssh/sudo.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { type Reply, warn } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
+import { assertKnown } from "../status/applications.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "../text/change-text.ts";
 import { repeatAsUserOf, stateDirectoryOf, unitsOf } from "../units/installed-units.ts";
 import { type DecisionFlags, showChanges, showCluster, watching } from "./change.ts";
@@ -170,14 +171,16 @@ async function showDifferences(
   client: Client,
   { service, ...flags }: ReconcileFlags & { readonly service: string },
 ): Promise<Reply> {
-  const { summary, cluster, machines, silent } = deploy.differencesOf(await deploy.readApplication(client, service));
+  const application = await deploy.readApplication(client, service);
+  assertKnown(application);
+  const { summary, cluster, machines, silent } = deploy.differencesOf(application);
   const data = {
     service,
     cluster: cluster && shownVersion(cluster),
     machines: machines.map(({ name, version, changes }) => ({ name, version: shownVersion(version), changes })),
     silent,
   };
-  if (summary === undefined) return { data, text: `the machines and the cluster agree about ${service}` };
+  if (summary === undefined) return agreementReply(application, data);
   const command = commandLine("reconcile", service);
   const offers = [...new Set(machines.map(({ version }) => version.runId))].flatMap((runId) => {
     const same = machines.filter(({ version }) => version.runId === runId);
@@ -195,4 +198,16 @@ async function showDifferences(
     ...(silent.length > 0 ? ["", `No report since the restore from: ${silent.join(", ")}`] : []),
   ];
   return { data, text: lines.map(printable).join("\n"), exitCode: EXIT.problem };
+}
+
+/** Says whether the machines agree with the cluster, when none reports another version. A machine without a report may run one. */
+function agreementReply({ service, instances }: deploy.Application, data: object): Reply {
+  const unheard = instances.filter(({ report }) => report === undefined);
+  if (instances.length > 0 && unheard.length === 0)
+    return { data, text: `the machines and the cluster agree about ${service}` };
+  const text =
+    instances.length === 0
+      ? `no instance of ${service} is running, so no machine was compared with the cluster`
+      : `${service} has no report from ${deploy.namesText(unheard)}, which may run another version than the cluster has`;
+  return { data: { ...data, silent: unheard.map(({ name }) => name) }, text: printable(text), exitCode: EXIT.problem };
 }

@@ -24,6 +24,7 @@ import type { Io } from "../../terminal/io.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
 import { keyLine, readKeyLine, storeKey } from "../access/key-line.ts";
+import { refuseRequestId } from "../changes/commands.ts";
 
 /** A key pair that gets a new key. */
 interface Addition extends Awaited<ReturnType<typeof publishedKeys>> {
@@ -45,7 +46,10 @@ export function addKeypair(program: Command, session: Session): void {
       .addHelpText("after", examples(`dister keypair ${name} shop`))
       .action((service: string) => session.read(({ client }) => work(client, service, io)));
   add("create", "Store a new private key on this machine, and its public key in the cluster", create);
-  add("rotate", "Replace the key pair; the old private keys stay, for values that are already sealed", rotate);
+  add("rotate", "Replace the key pair; the old private keys stay, for values that are already sealed", rotate).hook(
+    "preAction",
+    refuseRequestId,
+  );
   add("purge", "Remove the private keys from this machine that no current value needs", purge);
   keypair
     .command("export")

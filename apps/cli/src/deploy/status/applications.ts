@@ -11,7 +11,7 @@ import {
 } from "@dister/deploy/internal/browser";
 import { processOfService } from "@dister/model/deploys";
 import { commandLine } from "@dister/model/text";
-import { isDisterError, type NodeProblem } from "@dister/types";
+import { DisterError, isDisterError, type NodeProblem } from "@dister/types";
 import { refused } from "../../terminal/failure.ts";
 
 /** The number of applications that are read concurrently, with four calls each. */
@@ -48,6 +48,12 @@ export async function readAllLocally(client: Client) {
   for (let at = 0; at < valid.length; at += READ_AT_ONCE)
     all.push(...(await Promise.all(valid.slice(at, at + READ_AT_ONCE).map(readOne))));
   return all;
+}
+
+/** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if an application has neither a version nor an instance. */
+export function assertKnown({ service, head, instances, others }: Application): void {
+  if (head === undefined && instances.length + others.length === 0)
+    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service });
 }
 
 export async function readProblems(client: Client, listed: readonly NodeProblem[]): Promise<NodeProblem[]> {

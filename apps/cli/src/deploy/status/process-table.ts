@@ -13,13 +13,12 @@ import {
   type Totals,
 } from "@dister/deploy/internal/browser";
 import { bytesText, commandLine, durationText, numberText } from "@dister/model/text";
-import { DisterError } from "@dister/types";
 import type { Reply } from "../../terminal/output.ts";
 import type { Column } from "../../terminal/table.ts";
 import { tableReply } from "../../terminal/table-reply.ts";
 import { bakeLine } from "../text/bake-text.ts";
 import { addressWarnings } from "../text/traffic-text.ts";
-import { readAllLocally, readLocally } from "./applications.ts";
+import { assertKnown, readAllLocally, readLocally } from "./applications.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Service" },
@@ -62,10 +61,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
       ? (await readAllLocally(client)).filter((one) => !one.isDenied)
       : [await readLocally(client, name)];
   const applications = read.map(({ application }) => application);
-  const isKnown = ({ head, instances, others }: Application) =>
-    head !== undefined || instances.length + others.length > 0;
-  if (name !== undefined && !applications.some(isKnown))
-    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
+  if (name !== undefined) assertKnown(applications[0]!);
   const { metadata = {} } = read.find((one) => one.metadata.stale) ?? read[0] ?? {};
   const data = applications.flatMap(({ service, instances, head, bake }) =>
     instances.map(({ type, id, state, since, report }): InstanceProcesses => {

@@ -46,7 +46,7 @@ describe.skipIf(!canOpenTerminals())("after npm start", () => {
 
     await terminal.type(...section("Register a service"));
     await poll("dister service get web --table | grep -c passing").toBe("2");
-    const [kill, watch, explain, checks, restart] = section("Stop a server");
+    const [kill, watch, explain, checks, restart] = section("Stop a web server");
     await terminal.type(kill!, `${watch} > watch.log &`);
     await poll("cat watch.log").toMatch(/8001.*critical|critical.*8001/);
     await poll(explain!).toContain("8002");

@@ -11,8 +11,9 @@ const STOP_WORDS = new Set(
   where whether which while who why will with would you your`.split(/\s+/),
 );
 
-/** Readers type these short forms, which a stemmer does not know, and the pages spell the words out. */
-const ABBREVIATIONS = new Map([
+/** Short forms and terms of other tools that readers type, each with the word that the pages use. Add a synonym here, and never to a page. */
+const SYNONYMS = new Map([
+  ["acl", "token"],
   ["app", "application"],
   ["auth", "authentication"],
   ["cert", "certificate"],
@@ -20,7 +21,10 @@ const ABBREVIATIONS = new Map([
   ["db", "database"],
   ["dc", "datacenter"],
   ["env", "environment"],
+  ["exceeded", "limit"],
   ["max", "maximum"],
+  ["rbac", "role"],
+  ["ui", "console"],
   ["var", "variable"],
 ]);
 
@@ -41,7 +45,7 @@ const PAGE_WEIGHTS: readonly (readonly [prefix: string, weight: number])[] = [
 
 function wordsOf(text: string): string[] {
   const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-  return words.filter((word) => !STOP_WORDS.has(word)).map((word) => ABBREVIATIONS.get(word.replace(/s$/, "")) ?? word);
+  return words.filter((word) => !STOP_WORDS.has(word)).map((word) => SYNONYMS.get(word.replace(/s$/, "")) ?? word);
 }
 
 /** Also joins neighboring words, so that a phrase counts for more than its words, and "roll back" matches "rollback". */

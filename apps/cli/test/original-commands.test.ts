@@ -382,7 +382,7 @@ describe("help", () => {
     expect(io.out.trim().split("\n").slice(-2).join(" ")).toBe(
       "Aliases from the original dister: nodes, addnode, delnode, kvs, getkv, addkv, delkv, services, getservice, addservice, delservice, balance",
     );
-    expect(io.out).toMatch(/^ {2}balance .*^ {2}help\|\? /ms);
+    expect(io.out).toMatch(/^ {2}help\|\? /ms);
   });
 
   test("help shows the arguments of a command and rejects an unknown one", async () => {

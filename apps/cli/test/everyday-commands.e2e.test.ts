@@ -61,9 +61,9 @@ describe("service add", () => {
   });
 
   test("passes the request of an HTTP check on", async () => {
-    const options = "--id a --check /health --method post --body ping --redirects 2 --tls-skip-verify".split(" ");
+    const options = "--id b --check /health --method post --body ping --redirects 2 --tls-skip-verify".split(" ");
     expect(await dister("service", "add", "web", "127.0.0.1:1", ...options)).toMatchObject({ code: 0 });
-    const [instance] = (await client.services.get("web"))!.instances;
+    const instance = (await client.services.get("web"))!.instances.find(({ id }) => id === "b");
     expect(instance!.checks).toMatchObject([{ method: "POST", body: "******", redirects: 2, verify: false }]);
   });
 
@@ -71,6 +71,7 @@ describe("service add", () => {
     "web 127.0.0.1",
     "web 127.0.0.1:1 --method POST",
     "web --check tcp",
+    "web 127.0.0.1:1 --check none --interval 5s",
     "web 127.0.0.1:1 --check ping",
     "web 127.0.0.1:1 --replace",
   ])("%s is wrong usage", async (line) => expect((await dister("service", "add", ...line.split(" "))).code).toBe(2));

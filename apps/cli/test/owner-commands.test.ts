@@ -7,7 +7,7 @@ async function started() {
   const api = await FakeApi.start();
   onTestFinished(() => api.close());
   const io = new Capture({ DISTER_URL: api.url });
-  return { api, io, bodies: () => api.requests.map(({ body }) => body) };
+  return { api, io, bodies: () => api.requests.flatMap(({ body }) => body ?? []) };
 }
 
 test("owner rm shows what an owner holds, and deletes it only without --dry-run", async () => {
@@ -27,7 +27,7 @@ test("owner rm shows what an owner holds, and deletes it only without --dry-run"
 
 test("--quota takes numbers with units, and refuses other text", async () => {
   const { api, io, bodies } = await started();
-  api.on("PUT /api/v1/roles/r", { logId: 1, changed: 1 });
+  api.onList("GET /api/v1/roles", []).on("PUT /api/v1/roles/r", { logId: 1, changed: 1 });
   expect(await run(["role", "set", "r", "kv:read", "--quota", "bytes=2MiB,leases=5", "--quota", "claims=1"], io)).toBe(
     0,
   );

@@ -1,11 +1,20 @@
 import type { Client, NewToken } from "@dister/client";
 import { DisterError } from "@dister/types";
-import { type Amounts, isHexId, RESOURCE_NAMES, type Rule, type TokenView } from "@dister/types/internal";
+import {
+  type AccessRole,
+  type Amounts,
+  isHexId,
+  RESOURCE_NAMES,
+  type Rule,
+  type TokenView,
+} from "@dister/types/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
 import type { Applications } from "../session/applications.ts";
 import { accumulating, DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
+import type { Connection } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
+import { assertNothingOmitted, goneItems, replaced } from "../session/replacement.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused } from "../terminal/failure.ts";
@@ -21,6 +30,10 @@ const QUOTA = `Override the default quota of the owner, such as bytes=200MiB,lea
 
 interface QuotaOption {
   readonly quota?: Partial<Amounts>;
+}
+
+interface RoleOptions extends QuotaOption {
+  readonly force?: boolean;
 }
 
 interface CreateOptions extends QuotaOption {
@@ -132,11 +145,10 @@ export function addRole(program: Command, session: Session): void {
     .argument("<name>", "Name of the role; the role anonymous applies to local requests without a token")
     .argument("<rule...>", RULES)
     .option("--quota <amounts>", QUOTA, accumulating(readQuota))
+    .option("--force", "Without --quota: drop the quota of the role")
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
-    .action((name: string, rules: Rule[], { quota }: QuotaOption) =>
-      session.write(async ({ client, write }) =>
-        done(await client.roles.set({ name, rules, ...(quota && { quota }) }, write)),
-      ),
+    .action((name: string, rules: Rule[], options: RoleOptions) =>
+      session.write((connection) => setRole(connection, { name, rules, ...options }, session)),
     );
   role
     .command("ls")
@@ -162,6 +174,23 @@ export function addRole(program: Command, session: Session): void {
     .action((name: string) =>
       session.write(async ({ client, write }) => removed("role", name, await client.roles.remove([name], write))),
     );
+}
+
+/** @throws CommandError if the role has a quota that the options leave out. */
+async function setRole(
+  { client, write }: Connection,
+  { force, ...role }: AccessRole & RoleOptions,
+  session: Session,
+): Promise<Reply> {
+  const old = (await client.roles.list()).find(({ name }) => name === role.name);
+  const oldQuota = quotaTexts(old ?? {});
+  const isOmitted = role.quota === undefined && oldQuota.length > 0;
+  const omissions = isOmitted ? [{ what: "quota", keep: ["--quota", oldQuota.join(",")] }] : [];
+  if (!force) assertNothingOmitted({ record: `the role ${role.name}`, omissions }, session);
+  return replaced(await client.roles.set(role, write), [
+    ...goneItems("rule", old?.rules ?? [], role.rules),
+    ...goneItems("quota of", Object.keys(old?.quota ?? {}), Object.keys(role.quota ?? {})),
+  ]);
 }
 
 export function addAudit(program: Command, session: Session): void {

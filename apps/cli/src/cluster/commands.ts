@@ -16,14 +16,14 @@ export function addNode(program: Command, session: Session, applications: Applic
   withWait(node.command("drain"))
     .description("Take all instances of a machine out of use, and wait for their callers")
     .argument("<machine>", "Name of the machine")
-    .option("--reason <text>", "Reason for the drain, shown by node ls")
+    .option("--reason <text>", "Reason for the drain, shown by node ls (default: that of its present drain)")
     .option("-y, --yes", "Do not ask before the last instance of a service is drained")
     .addHelpText("after", examples("dister node drain web1 --reason 'new kernel'"))
     .action(
       (name: string, { wait: waitMs, minWait: minWaitMs, reason, yes }: WaitFlags & { reason?: string; yes?: true }) =>
         session.write(async ({ client, write }) => {
-          await confirmDrain(client, name, session.io, yes);
-          const reply = await drainMachine(client, name, { ...write, waitMs, minWaitMs, reason });
+          const oldReason = await confirmDrain(client, name, session.io, yes);
+          const reply = await drainMachine(client, name, { ...write, waitMs, minWaitMs, reason: reason ?? oldReason });
           const machines = await client.nodes.machines({ name }).catch(() => []);
           const isDrained = ({ id, address }: InstancePlace): boolean =>
             id === name || machines.some((machine) => machine.address === address);

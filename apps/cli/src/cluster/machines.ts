@@ -44,18 +44,23 @@ export async function machineLines(client: Client): Promise<string[]> {
   return (await Promise.all(lines)).flat();
 }
 
-/** Warns if a drain would leave a service without instances, and asks on a terminal unless `yes` is set. */
-export async function confirmDrain(client: Client, name: string, io: Io, yes = false): Promise<void> {
-  const warning = await client.nodes.machines({ name }).then(
-    (machines) => machines.map(lastInstancesWarning).find((text) => text !== undefined),
-    (error: unknown) => {
-      if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
-      return `cannot check whether ${name} runs the last instance of a service, because this token lacks the observe right`;
-    },
-  );
-  if (warning === undefined) return;
-  io.stderr.write(`warning: ${printable(warning)}\n`);
-  if (!yes) await confirm("Drain it anyway?", io);
+/**
+ * Warns if a drain would leave a service without instances, and asks on a terminal unless `yes` is set.
+ * @returns the reason of a drain that the machine already has, if the token can read it.
+ */
+export async function confirmDrain(client: Client, name: string, io: Io, yes = false): Promise<string | undefined> {
+  const machines = await client.nodes.machines({ name }).catch((error: unknown) => {
+    if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+    return undefined;
+  });
+  const warning = machines
+    ? machines.map(lastInstancesWarning).find((text) => text !== undefined)
+    : `cannot check whether ${name} runs the last instance of a service, because this token lacks the observe right`;
+  if (warning !== undefined) {
+    io.stderr.write(`warning: ${printable(warning)}\n`);
+    if (!yes) await confirm("Drain it anyway?", io);
+  }
+  return machines?.[0]?.reason;
 }
 
 export async function drainMachine(client: Client, name: string, request: DrainRequest): Promise<Reply> {

@@ -1,15 +1,7 @@
 import { BALANCE_POLICIES, type CheckDefinition, type InstanceDefinition } from "@dister/client";
 import { formatDuration } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
-import {
-  CHECK_TYPE_NAMES,
-  CHECK_TYPES,
-  type InstanceMode,
-  joinMeta,
-  splitMeta,
-  splitTags,
-} from "@dister/types/internal";
-import { writtenAddress } from "@dister/types/internal/addresses";
+import { type InstanceMode, joinMeta, splitMeta, splitTags } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listSubscribers } from "../kv/subscribers.ts";
 import type { Applications } from "../session/applications.ts";
@@ -25,21 +17,15 @@ import {
 } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
-import { done } from "../terminal/output.ts";
-import { printable } from "../terminal/table.ts";
+import { ADDRESS_CHECKS, addInstance } from "./add-instance.ts";
 import { addressesText, type BalanceRequest, balance, type ChoiceText, explainBalance } from "./balance.ts";
 import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
-import { addInstances, addressOfInstance, removeInstances, setMode } from "./instances.ts";
+import { addInstances, removeInstances, setMode } from "./instances.ts";
 import { checkRemoval } from "./removal.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
-
-/** The types of checks that need only the address of the instance. */
-const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
-  CHECK_TYPES[type].needs.every((field) => field === "host" || field === "port"),
-);
 
 /** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
 const WAIT_MS = 15_000;
@@ -106,6 +92,7 @@ function addAdd(service: Command, session: Session): void {
     .option("--weight <n>", "Weight for balancing (default: 100)", (text) => readInteger(text, 0, 1_000_000))
     .option("--tag <tags>", "Comma-separated tags", accumulating(readTags))
     .option("--meta <name=value>", "Comma-separated metadata", accumulating(readMeta))
+    .option("--force", "Drop the settings of a registered instance that these options leave out")
     .option("--replace", "With a file: remove instances that are not in it")
     .addHelpText(
       "after",
@@ -121,17 +108,13 @@ function addAdd(service: Command, session: Session): void {
         return session.write(({ client, write }) => (replace ? replaceServices : addInstances)(client, name, write));
       }
       if (replace) throw new InvalidArgumentError("--replace requires a file");
-      const { id, weight, meta, tag: tags, interval: intervalMs } = flags;
+      const { id, weight, meta, tag: tags, interval: intervalMs, force = false } = flags;
       const checks = checksOfFlags(flags).map((check) => ({ ...check, intervalMs }));
-      const instances = [{ ...address, id, weight, meta, checks, tags }];
-      return session.write(async ({ client, write }) => {
-        const old = id === undefined ? undefined : await addressOfInstance(client, name!, id);
-        const result = await client.services.register({ name: name!, instances }, write);
-        if (old !== undefined && old !== writtenAddress(address.host, address.port)) {
-          session.io.stderr.write(`warning: this has replaced the instance with the same id at ${printable(old)}\n`);
-        }
-        return done(result);
-      });
+      if (checks.length === 0 && intervalMs !== undefined)
+        throw new InvalidArgumentError("--interval cannot be combined with --check none");
+      const instance = { ...address, id, weight, meta, checks, tags };
+      const request = { name: name!, instance, isCheckGiven: flags.check !== undefined, force };
+      return session.write((connection) => addInstance(connection, request, session));
     });
 }
 
@@ -147,6 +130,7 @@ interface AddFlags
   readonly tlsSkipVerify?: boolean;
   readonly interval?: number;
   readonly tag?: readonly string[];
+  readonly force?: boolean;
   readonly replace?: boolean;
 }
 

@@ -1,7 +1,6 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
 import { formatDuration } from "@dister/model/text";
 import type { InstanceMode } from "@dister/types/internal";
-import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Applications, InstancePlace } from "../session/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
@@ -11,13 +10,6 @@ import { servicesIn } from "./services.ts";
 /** Registers the instances of a file; other instances of these services remain. */
 export async function addInstances(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
   return done(await client.services.register(await servicesIn(path), options));
-}
-
-/** Returns the address of an instance. It is undefined if there is none, or if the token may write the service but not read it. */
-export async function addressOfInstance(client: Client, name: string, id: string): Promise<string | undefined> {
-  const service = await client.services.get(name).catch(() => undefined);
-  const { host, port } = service?.instances.find((instance) => instance.id === id) ?? {};
-  return host === undefined ? undefined : writtenAddress(host, port ?? null);
 }
 
 export async function removeInstances(

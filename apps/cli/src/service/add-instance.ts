@@ -1,0 +1,109 @@
+// `dister service add NAME ADDRESS`, which registers one instance from options.
+
+import type { CheckDefinition, Client, Instance, InstanceDefinition } from "@dister/client";
+import { commandLine, formatDuration } from "@dister/model/text";
+import { isDisterError } from "@dister/types";
+import { CHECK_TYPE_NAMES, CHECK_TYPES, joinMeta, joinTags } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal/addresses";
+import type { Connection } from "../session/connection.ts";
+import { assertNothingOmitted, goneItems, type Omission, replaced } from "../session/replacement.ts";
+import type { Session } from "../session/session.ts";
+import { type Reply, warn } from "../terminal/output.ts";
+
+/** The types of checks that need only the address of the instance. */
+export const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
+  CHECK_TYPES[type].needs.every((field) => field === "host" || field === "port"),
+);
+
+const DEFAULT_WEIGHT = 100;
+/** The fields of a stored instance or check that a node sets by itself. */
+const OF_THE_NODE = ["id", "member", "inUse", "state", "lastResort", "since", "loopback"];
+
+export interface AddRequest {
+  readonly name: string;
+  readonly instance: InstanceDefinition & { host: string; port: number; checks: readonly CheckDefinition[] };
+  /** False if the check of `instance` is the default. */
+  readonly isCheckGiven: boolean;
+  readonly force: boolean;
+}
+
+/** @throws CommandError if the instance exists, and has settings that the options leave out. */
+export async function addInstance(
+  { client, write }: Connection,
+  request: AddRequest,
+  session: Session,
+): Promise<Reply> {
+  const { name, instance, force } = request;
+  const address = writtenAddress(instance.host, instance.port);
+  const id = instance.id ?? address;
+  const old = await registeredInstance(client, { name, id, force }, session);
+  const omissions = old === undefined ? [] : [...omittedFields(old, instance), ...omittedChecks(old, request)];
+  const otherWay = `edit the output of "${commandLine("service get", name)}", and pass that file to "dister service add"`;
+  if (!force) assertNothingOmitted({ record: `the instance ${id} of ${name}`, omissions, otherWay }, session);
+
+  const result = await client.services.register({ name, instances: [instance] }, write);
+  const oldAddress = old?.host === undefined ? address : writtenAddress(old.host, old.port ?? null);
+  if (oldAddress !== address) warn(session.io, `this has replaced the instance with the same id at ${oldAddress}`);
+  return replaced(result, [
+    ...omissions.map(({ what }) => what),
+    ...goneItems("tag", old?.tags ?? [], instance.tags),
+    ...goneItems("meta", Object.keys(old?.meta ?? {}), instance.meta && Object.keys(instance.meta)),
+  ]);
+}
+
+/** Returns undefined if there is none, or if the token may write the service but not read it. */
+async function registeredInstance(
+  client: Client,
+  { name, id, force }: { readonly name: string; readonly id: string; readonly force: boolean },
+  { io }: Session,
+): Promise<Instance | undefined> {
+  try {
+    const service = await client.services.get(name, { consistency: "linearizable" });
+    return service?.instances.find((instance) => instance.id === id);
+  } catch (error) {
+    if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+    if (!force) warn(io, `cannot check whether this drops settings of ${id}, because this token cannot read ${name}`);
+    return undefined;
+  }
+}
+
+function omittedFields(old: Instance, instance: AddRequest["instance"]): Omission[] {
+  const { weight, tags = [], meta = {} } = old;
+  const options = {
+    weight: weight === DEFAULT_WEIGHT ? [] : ["--weight", String(weight)],
+    tags: tags.length === 0 ? [] : ["--tag", joinTags(tags)],
+    meta: Object.keys(meta).length === 0 ? [] : ["--meta", joinMeta(meta)],
+  };
+  return omitted(old, instance, options).filter(({ keep }) => keep?.length !== 0);
+}
+
+function omittedChecks({ checks }: Instance, { instance, isCheckGiven }: AddRequest): Omission[] {
+  const [old, ...further] = checks;
+  const [check] = instance.checks;
+  // `--check none` asks for the removal of all checks.
+  if (check === undefined) return [];
+  if (old === undefined) return isCheckGiven ? [] : [{ what: "no check", keep: ["--check", "none"] }];
+  const { type, url, ...settings } = old;
+  const { intervalMs = 0, method = "", body = "", redirects, verify } = settings;
+  const isHttp = (isCheckGiven ? check.type : type) === "http";
+  // The stars that stand for a stored secret, in `url` and `body`, keep that secret.
+  const options = {
+    intervalMs: ["--interval", formatDuration(intervalMs)],
+    ...(isHttp && { method: ["--method", method], body: ["--body", body], redirects: ["--redirects", `${redirects}`] }),
+    ...(isHttp && verify === false && { verify: ["--tls-skip-verify"] }),
+  };
+  const value = type === "http" ? url : ADDRESS_CHECKS.find((one) => one === type);
+  const kind = { what: `${type} check`, keep: value === undefined ? undefined : ["--check", value] };
+  return [
+    ...(isCheckGiven || type === check.type ? [] : [kind]),
+    ...omitted(settings, check, options).map(({ what, keep }) => ({ what: `${what} of the check`, keep })),
+    ...further.map((one) => ({ what: `further ${one.type} check` })),
+  ];
+}
+
+/** Returns the fields that only `old` has, each with its arguments from `options`. */
+function omitted(old: object, given: object, options: Readonly<Record<string, readonly string[]>>): Omission[] {
+  return Object.keys(old)
+    .filter((field) => !OF_THE_NODE.includes(field) && Reflect.get(given, field) === undefined)
+    .map((what) => ({ what, keep: options[what] }));
+}

@@ -1,0 +1,124 @@
+// A command that replaces a record from its options drops no setting in silence.
+import { execFileSync } from "node:child_process";
+import { type Client, connect } from "@dister/client";
+import { startTestNode } from "@dister/daemon/testing";
+import { beforeAll, describe, expect, test } from "vitest";
+import { run } from "../src/index.ts";
+import { Capture } from "./capture.ts";
+
+let url: string;
+let token: string;
+let client: Client;
+
+beforeAll(async () => {
+  const node = await startTestNode();
+  ({ url } = node);
+  await using anonymous = connect({ urls: url });
+  token = (await anonymous.tokens.bootstrap()).secret;
+  client = connect({ urls: url, token });
+  return async () => {
+    await client.close();
+    await node.stop();
+  };
+});
+
+/** Runs a command line, which a shell splits into words. */
+async function dister(line: string, secret = token): Promise<{ code: number; out: string; err: string }> {
+  const argv = execFileSync("sh", ["-c", `printf '%s\\n' ${line}`], { encoding: "utf8" });
+  const io = new Capture({ DISTER_URL: url, DISTER_TOKEN: secret });
+  const code = await run(argv.slice(0, -1).split("\n"), io);
+  return { code, out: io.out, err: io.err };
+}
+
+/** Runs a line that must be refused, and returns the line that the refusal offers. */
+async function offered(line: string): Promise<string> {
+  const { code, out, err } = await dister(line);
+  expect({ code, out }).toEqual({ code: 1, out: "" });
+  return /^ {2}dister (.*)$/m.exec(err)![1]!;
+}
+
+async function definitionOf(name: string) {
+  const {
+    state: _state,
+    since: _since,
+    inUse: _inUse,
+    ...definition
+  } = (await client.services.get(name))!.instances[0]!;
+  return definition;
+}
+
+const OK = { code: 0, out: "ok\n", err: "" };
+
+describe("service add", () => {
+  test.each([
+    "--check /health --tag v2,with%2Ccomma",
+    "--check none --meta 'zone=a b,rack=1'",
+    "--check redis --interval 1m30s",
+    "--check '/up?key=secret' --method POST --body ping --redirects 2 --tls-skip-verify",
+  ])("refuses to drop %s, and prints the command that keeps it", async (options) => {
+    await client.services.remove("web");
+    expect(await dister(`service add web 127.0.0.1:1 ${options}`)).toEqual(OK);
+    expect(await dister(`service add web 127.0.0.1:1 ${options}`)).toEqual(OK);
+    const before = await definitionOf("web");
+    const line = await offered("service add web 127.0.0.1:1 --weight 10");
+    expect(await definitionOf("web")).toEqual(before);
+    expect(await dister(line)).toEqual(OK);
+    expect(await definitionOf("web")).toEqual({ ...before, weight: 10 });
+  });
+
+  test("refuses to reset a weight, also at a new address", async () => {
+    await dister("service add moved 127.0.0.1:1 --id a --weight 0");
+    expect(await offered("service add moved 127.0.0.1:2 --id a")).toBe(
+      "service add moved 127.0.0.1:2 --id a --weight 0",
+    );
+  });
+
+  test("refuses to drop settings that have no option, and points to a file", async () => {
+    const checks = [{ type: "tcp", fall: 5 }, { type: "redis" }] as const;
+    await client.services.register({
+      name: "db",
+      instances: [{ host: "127.0.0.1", port: 1, start: "passing", checks }],
+    });
+    expect(await dister("service add db 127.0.0.1:1")).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/: start, fall of the check, further redis check\..*"dister service get db"/s),
+    });
+  });
+
+  test("removes tags and checks on request, and names what is gone", async () => {
+    const add = (options: string) => dister(`service add api 127.0.0.1:1 ${options}`);
+    await add("--check /health --tag a,b --meta x=1");
+    expect(await add("--check /up --tag b --meta y=1")).toEqual({ ...OK, err: "removed: tag a, meta x\n" });
+    expect(await add("--force")).toEqual({ ...OK, err: "removed: tags, meta, http check\n" });
+    expect(await add("--check none")).toEqual(OK);
+    expect(await definitionOf("api")).toEqual(expect.not.objectContaining({ tags: expect.anything() }));
+  });
+
+  test("warns if its token cannot read the service", async () => {
+    const { secret } = await client.tokens.create({ name: "writer", rules: ["service:write"] });
+    expect(await dister("service add blind 127.0.0.1:1 --check none", secret)).toEqual({
+      ...OK,
+      err: expect.stringContaining("cannot check whether this drops settings"),
+    });
+  });
+});
+
+test("role set refuses to drop a quota, and names the rules that are gone", async () => {
+  await dister("role set shop kv:read --quota leases=5,bytes=2MiB");
+  const line = await offered("role set shop kv:write");
+  expect(await dister(line)).toEqual({ ...OK, err: "removed: rule kv:read\n" });
+  expect(await client.roles.list()).toMatchObject([{ rules: ["kv:write"], quota: { leases: 5, bytes: 2 ** 21 } }]);
+  expect(await dister("role set shop kv:write --quota leases=6")).toEqual({ ...OK, err: "removed: quota of bytes\n" });
+  expect(await dister("role set shop kv:write --force")).toEqual({ ...OK, err: "removed: quota of leases\n" });
+});
+
+test("a repeated node drain keeps the reason, unless it gives another one", async () => {
+  const { name } = (await client.nodes.list())[0]!;
+  const reasonAfter = async (options: string) => {
+    expect((await dister(`node drain ${name} --wait 0 ${options}`)).code).toBe(0);
+    return (await client.nodes.machines({ name }))[0]!.reason;
+  };
+  expect(await reasonAfter("--reason kernel")).toBe("kernel");
+  expect(await reasonAfter("")).toBe("kernel");
+  expect(await reasonAfter("--reason ''")).toBeUndefined();
+});

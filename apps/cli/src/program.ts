@@ -225,7 +225,8 @@ function addOriginal(program: Command, session: Session): void {
   defineBalance(add("balance web", "Same as service balance, as JSON in the words of 2018"), session, originalText);
 }
 
-/** The original's commands print `ok`, whatever they have removed. */
-function justOk({ data }: Reply): Reply {
-  return done(data);
+/** The original's commands print `ok`, whatever they have removed. Names that did not exist get a note on standard error. */
+function justOk({ data, text }: Reply): Reply {
+  const reply = done(data);
+  return text === reply.text ? reply : { ...reply, note: text.replace(/^ok, /, "") };
 }

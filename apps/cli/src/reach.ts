@@ -7,6 +7,7 @@ import { apiUrls, type Connection, connect, type GlobalOptions, LOCAL_URL, ownTo
 import type { CallDefaults, Project } from "./session/session.ts";
 import type { Tunnel } from "./ssh/tunnel.ts";
 import type { Io } from "./terminal/io.ts";
+import { AnswerWait } from "./terminal/waiting.ts";
 
 /** How one command reaches its cluster: at the address of a node, or through SSH. */
 export class Reach {
@@ -67,7 +68,8 @@ export class Reach {
     this.tried = hosts.length > 0 ? hosts : urls;
     const tunnel = hosts.length > 0 ? await openTunnel(hosts, io) : undefined;
     using _tunnel = { [Symbol.dispose]: () => tunnel?.destroy() };
-    const options = { ...(timeout && { timeout }), ...this.#globals(), env: io.env, warn, tunnel };
+    using wait = new AnswerWait(io, this.tried);
+    const options = { ...(timeout && { timeout }), ...this.#globals(), env: io.env, warn, tunnel, wait };
     const connection = connect(options, urls, client);
     await using _client = connection.client;
     return await work(connection);

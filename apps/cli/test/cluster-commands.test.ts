@@ -304,7 +304,7 @@ test("upgrade finish shows the active state version", async () => {
 
 describe("leader transfer", () => {
   test("accepts an id, a name, or no argument", async () => {
-    api.on("POST /api/v1/cluster/transfer", { to: B });
+    api.on("POST /api/v1/cluster/transfer", { to: B }).on("GET /health/ready", { ready: true, leader: B });
     api.onList("GET /api/v1/members", [
       { id: A, name: "alpha" },
       { id: B, name: "beta" },
@@ -312,7 +312,7 @@ describe("leader transfer", () => {
     expect(await dister("leader", "transfer")).toBe(0);
     expect(await dister("leader", "transfer", B!.toLowerCase())).toBe(0);
     expect(await dister("leader", "transfer", "beta")).toBe(0);
-    expect(io.out).toBe(`leadership transfer to ${B} started\n`.repeat(3));
+    expect(io.out).toBe([B, B!.toLowerCase(), "beta"].map((name) => `${name} is now the leader\n`).join(""));
     const bodies = api.requests.filter(({ method }) => method === "POST").map(({ body }) => body);
     expect(bodies).toEqual([{}, { to: B }, { to: B }]);
   });

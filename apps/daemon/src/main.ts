@@ -31,10 +31,10 @@ async function main(): Promise<void> {
   process.env["UV_THREADPOOL_SIZE"] ??= "20";
   const line = parseCommandLine(argv);
   const { command, options, config: flags } = line;
+  if (command !== undefined || options.has("help") || options.has("version")) reportLostOutput();
   if (options.has("help")) return void process.stdout.write(helpText());
   if (options.has("version")) return void process.stdout.write(`disterd ${VERSION}\n`);
   if (command !== undefined) {
-    reportLostOutput();
     const { runOffline } = await import("./offline/offline.ts");
     process.exitCode = await runOffline(command, line);
     return;

@@ -1,3 +1,3 @@
 /** What the command line shares with the client, and what no browser can load. This entry can change in any release. */
 
-export { localTrustFile, readFallback, VerifyingAgent } from "./connection/verified-node.ts";
+export { localTrustFile, readFallback, VerifyingAgent, verifiedFetch } from "./connection/verified-node.ts";

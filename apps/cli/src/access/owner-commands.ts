@@ -7,8 +7,8 @@ import { confirm } from "../terminal/confirm.ts";
 import { printable } from "../terminal/table.ts";
 import { ownersTable } from "./usage-table.ts";
 
-/** `owner rm` gets a long time limit, because the node scans all keys of the cluster, and deletes the owner's keys in batches. */
-const REMOVE_OPTIONS = { timeoutMs: 300_000 };
+/** `owner rm` gets a long time limit by default, because the node scans all keys of the cluster, and deletes the owner's keys in batches. */
+const REMOVE_MS = 300_000;
 
 export function addOwner(program: Command, session: Session): void {
   const owner = program
@@ -32,14 +32,14 @@ export function addOwner(program: Command, session: Session): void {
     .option("-y, --yes", "Do not ask for confirmation")
     .addHelpText("after", examples("dister owner rm shop --dry-run"))
     .action((name: string, { dryRun, yes }: { dryRun?: boolean; yes?: boolean }) =>
-      session.write(async ({ client }) => {
+      session.write(async ({ client, timeoutMs = REMOVE_MS }) => {
         if (dryRun || (!yes && session.io.stdin.isTTY)) {
-          const data = await client.owners.remove({ name, dryRun: true }, REMOVE_OPTIONS);
+          const data = await client.owners.remove({ name, dryRun: true }, { timeoutMs });
           const text = holdingsText(`${name} holds`, data);
           if (dryRun) return { data, text };
           await confirm(`${text}\nDelete all of it, with the earlier versions of its keys?`, session.io);
         }
-        const data = await client.owners.remove({ name }, REMOVE_OPTIONS);
+        const data = await client.owners.remove({ name }, { timeoutMs });
         const isEmpty = data.keys.count + data.instances.count + data.locks.count + data.leases === 0;
         // Add a note if nothing was deleted. That is no error, because the command may be a repetition, but the name may also be
         // mistyped.

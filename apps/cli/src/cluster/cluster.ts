@@ -1,12 +1,22 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, WriteOptions } from "@dister/client";
+import { formatDuration } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import { isHexId } from "@dister/types/internal";
 import type { Applications } from "../session/applications.ts";
+import type { Connection } from "../session/connection.ts";
 import { EXIT } from "../terminal/exit-code.ts";
+import { refused } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+import { noteWait } from "../terminal/waiting.ts";
 import { machineLines } from "./machines.ts";
 import { clientText, statusText, withProblems } from "./status-text.ts";
+
+/** How long a new leader is awaited without `--timeout`, which has the same default. */
+const TRANSFER_MS = 10_000;
+const POLL_MS = 50;
 
 /** Shows the leader, the members, and problems. The exit code tells whether the node is ready, and whether an operator must act. */
 export async function showStatus(client: Client, applications: Applications): Promise<Reply> {
@@ -45,17 +55,28 @@ export async function showStatus(client: Client, applications: Applications): Pr
 }
 
 /**
- * Requests a transfer of leadership.
+ * Transfers the leadership. A node only starts a transfer, which fails without an error if the next leader is down or behind.
  * @param to - id or name of the next leader; chosen by the leader if undefined.
+ * @throws CommandError if that member is not the leader within the time limit of a call.
  */
 export async function transferLeadership(
-  client: Client,
+  { client, write, timeoutMs = TRANSFER_MS }: Connection,
   to: string | undefined,
-  options: WriteOptions,
+  io: Io,
 ): Promise<Reply> {
   const id = to === undefined ? undefined : await resolveMemberId(client, to);
-  const target = await client.transferLeadership(id, options);
-  return { data: { to: target }, text: `leadership transfer to ${target} started` };
+  const target = await client.transferLeadership(id, write);
+  const name = to ?? target;
+  using _note = noteWait(io, `${name} to become the leader, up to ${formatDuration(timeoutMs)}`);
+  const endMs = performance.now() + timeoutMs;
+  while ((await client.health()).leader !== target) {
+    if (performance.now() > endMs) {
+      const message = `${name} has not become the leader within ${formatDuration(timeoutMs)}. Check with "dister status" whether it is alive and has caught up`;
+      throw refused(message, "DISTER_ERR_TIMEOUT");
+    }
+    await sleep(POLL_MS);
+  }
+  return { data: { to: target }, text: printable(`${name} is now the leader`) };
 }
 
 /** Raises the state version. */

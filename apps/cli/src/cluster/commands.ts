@@ -1,8 +1,9 @@
 import type { MachineFilter } from "@dister/client";
 import { type Command, Option } from "commander";
 import { type WaitFlags, withWait } from "../service/commands.ts";
-import { propagatedReply } from "../service/instances.ts";
+import { noteAcknowledgments, propagatedReply } from "../service/instances.ts";
 import type { Applications, InstancePlace } from "../session/applications.ts";
+import { readNonEmpty } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { finishUpgrade, showStatus, transferLeadership } from "./cluster.ts";
@@ -23,11 +24,12 @@ export function addNode(program: Command, session: Session, applications: Applic
       (name: string, { wait: waitMs, minWait: minWaitMs, reason, yes }: WaitFlags & { reason?: string; yes?: true }) =>
         session.write(async ({ client, write }) => {
           const oldReason = await confirmDrain(client, name, session.io, yes);
+          using _note = noteAcknowledgments(session.io, waitMs);
           const reply = await drainMachine(client, name, { ...write, waitMs, minWaitMs, reason: reason ?? oldReason });
           const machines = await client.nodes.machines({ name }).catch(() => []);
           const isDrained = ({ id, address }: InstancePlace): boolean =>
             id === name || machines.some((machine) => machine.address === address);
-          return applications.withArrivals(reply, client, { isDrained, waitMs });
+          return await applications.withArrivals(reply, client, { isDrained, waitMs });
         }),
     );
   withWait(node.command("resume"))
@@ -36,6 +38,7 @@ export function addNode(program: Command, session: Session, applications: Applic
     .addHelpText("after", examples("dister node resume web1"))
     .action((name: string, { wait: waitMs, minWait: minWaitMs }: WaitFlags) =>
       session.write(async ({ client, write }) => {
+        using _note = noteAcknowledgments(session.io, waitMs);
         const result = await client.nodes.resume(name, { ...write, waitMs, minWaitMs });
         return propagatedReply(`${name} is back in service, subject to health checks`, result, waitMs);
       }),
@@ -87,12 +90,10 @@ export function addCluster(program: Command, session: Session, applications: App
     .command("leader")
     .description("Manage the leadership")
     .command("transfer")
-    .description("Transfer the leadership to another member")
-    .argument("[node]", "Id or name of the next leader (default: chosen by the leader)")
+    .description("Transfer the leadership to another member, and wait until that member leads")
+    .argument("[node]", "Id or name of the next leader (default: chosen by the leader)", readNonEmpty)
     .addHelpText("after", examples("dister leader transfer node2"))
-    .action((to: string | undefined) =>
-      session.write(({ client, write }) => transferLeadership(client, to === "" ? undefined : to, write)),
-    );
+    .action((to: string | undefined) => session.write((connection) => transferLeadership(connection, to, session.io)));
   program
     .command("upgrade")
     .description("Manage a rolling upgrade")

@@ -119,6 +119,7 @@ function addPut(kv: Command, session: Session): void {
         );
       }
       return session.write(async ({ client, write }) => {
+        noteTyping(file ?? argument?.replace(/^@/, ""), session.io);
         const value = await (file === undefined ? valueOfArgument(argument!, session.io) : readValue(file, session.io));
         if (value.length === 0 && argument !== "")
           session.io.stderr.write("warning: the input is empty, so the value will be empty\n");
@@ -268,6 +269,7 @@ function addTransfer(kv: Command, session: Session): void {
     .action((path: string, options: Omit<ImportOptions, "path">) =>
       session.write(async ({ client, write }) => {
         assertNoRequestId(write);
+        noteTyping(path, session.io);
         const { importKeys } = await import("./import.ts");
         return importKeys(client, { path, ...options }, session);
       }),
@@ -306,10 +308,16 @@ function addTxn(program: Command, session: Session): void {
     )
     .action((path: string, flag: ShowFlag) =>
       session.write(async (connection) => {
+        noteTyping(path, session.io);
         const { runTransaction } = await import("./txn.ts");
         return runTransaction(connection, { path, ...flag }, session);
       }),
     );
+}
+
+/** Says that a command is waiting for what the user types, which would otherwise look like a hang. */
+function noteTyping(path: string | undefined, io: Io): void {
+  if (path === "-" && io.stdin.isTTY) io.stderr.write("reading standard input; end it with Ctrl-D\n");
 }
 
 /** Rejects `--json` for a command whose output is not a single JSON document. */

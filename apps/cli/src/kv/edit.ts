@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
 import { isDisterError } from "@dister/types";
+import { diskError } from "@dister/types/internal/files";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -42,8 +43,8 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
   const start = resolve(tmpdir(), "dister-edit-");
   const path = resolve(file ?? join(await mkdtemp(start), fileName(key, old)));
   let isKept = false;
+  if (file === undefined) await writeCopy(path, old);
   try {
-    if (file === undefined) await writeFile(path, old, { mode: 0o600 });
     // Print the path before the editor starts, so that the user can find the edit even if a signal ends this process.
     io.stderr.write(`editing ${path}\n`);
     await runEditor(path, io);
@@ -62,6 +63,16 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
     const directory = dirname(path);
     const isTemporary = directory.startsWith(start) && dirname(directory) === dirname(start);
     if (isTemporary && !isKept) await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** Removes an incomplete copy, because continuing with it would cut the value off. */
+async function writeCopy(path: string, value: string): Promise<void> {
+  try {
+    await writeFile(path, value, { mode: 0o600 });
+  } catch (error) {
+    await rm(dirname(path), { recursive: true, force: true });
+    throw failed(diskError("write", path, error).message);
   }
 }
 

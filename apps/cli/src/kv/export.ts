@@ -26,6 +26,7 @@ export async function printExport(
     if (outputLost?.aborted) break;
     stdout.write(linesText(page));
   }
+  if (exported.keys === 0 && !outputLost?.aborted) stderr.write("exported 0 keys\n");
   if (exported.omitted > 0) stderr.write(`${omittedText(exported.omitted)}\n`);
   return EXIT.done;
 }

@@ -121,13 +121,12 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
     }
     source.set(item.key, item);
   }
-  if (prune && source.size === 0)
-    throw invalidInput(
-      "source",
-      `no keys in ${path}`,
-      "at least one for --prune",
-      `${path === "-" ? "standard input" : path} contains no keys, so --prune would remove all of them. Check the path and the prefix`,
-    );
+  // An empty source is what a failed program leaves in a pipe.
+  if (source.size === 0 && (prune || skipped === 0)) {
+    const effect = prune ? "--prune would remove all of them" : "nothing was imported";
+    const message = `${path === "-" ? "standard input" : path} contains no keys, so ${effect}. Check the path and the prefix`;
+    throw invalidInput("source", `no keys in ${path}`, "at least one key", message);
+  }
   if (skipped > 0 && source.size === 0) {
     const message = `none of the ${countText(skipped, "key")} in the export starts with ${prefix}. With an export, --prefix selects keys, and does not rename them`;
     throw invalidInput("prefix", prefix, "a prefix of keys in the export", message);
@@ -145,7 +144,7 @@ async function planImport(
   const removed: Change[] = [];
   const unchanged: Condition[] = [];
   // List only the common prefix of the imported keys, because the token may have no right to read other keys.
-  const records = source.size === 0 ? [] : client.kv.list(prune ? prefix : [...source.keys()].reduce(commonPrefix));
+  const records = client.kv.list(prune ? prefix : [...source.keys()].reduce(commonPrefix));
   for await (const before of records) {
     const { key, value, flags = "0", modifyIndex, lease } = before;
     const after = source.get(key);

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { LIMITS } from "@dister/types";
-import { type Command, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationOption, filled, readInteger } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -51,11 +51,13 @@ export function addLock(program: Command, session: Session): void {
     .addOption(ttl)
     .option("--value <text>", "Name or address of this candidate (default: the host name)")
     .addHelpText("after", examples("dister elect scheduler -- ./scheduler", "dister elect scheduler"))
-    .action((name: string, command: string[], options: LockOptions) =>
-      command.length === 0
-        ? session.read(({ client }) => showLeader(client, name))
-        : run({ name, command, value: hostname(), ...options }),
-    );
+    .action((name: string, command: string[], options: LockOptions) => {
+      if (command.length > 0) return run({ name, command, value: hostname(), ...options });
+      // An empty variable in `elect job -- $COMMAND` must not look like a command that has succeeded.
+      if (session.argv.at(-1) === "--" || Object.keys(options).length > 0)
+        throw new InvalidArgumentError("the command is missing. To print the leader, give only the name");
+      return session.read(({ client }) => showLeader(client, name));
+    });
   addLease(program, session);
 }
 

@@ -1,9 +1,12 @@
 import type { Client, Lock } from "@dister/client";
 import { codeOfSignal, startTree } from "@dister/supervisor/internal/processes";
+import { isDisterError } from "@dister/types";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+import { NOTE_AFTER_MS } from "../terminal/waiting.ts";
 
 export interface LockRequest {
   readonly name: string;
@@ -27,6 +30,8 @@ const DELAY_MS = GRACE_MS + 1_000;
 const EXTEND_MS = 1_000;
 /** If other processes are still running this long after the command has exited, a note explains the wait. */
 const NOTE_MS = 1_000;
+/** The time limit for asking who holds a lock that this command is waiting for. */
+const HOLDER_MS = 5_000;
 
 /**
  * Runs a command, and holds a lock until its last process has ended.
@@ -40,7 +45,7 @@ export async function runWithLock(client: Client, request: LockRequest, io: Io):
   const receiver = { receive: (signal: NodeJS.Signals): void => ending.abort(signal) };
   const endListening = io.onSignal((signal) => receiver.receive(signal), PASSED_SIGNALS);
   try {
-    const lock = await acquire(client, request, ending.signal);
+    const lock = await acquire(client, request, ending.signal, io);
     try {
       return await runCommand(request.command, lock, { io, receiver });
     } finally {
@@ -62,12 +67,35 @@ export async function showLeader(client: Client, name: string): Promise<Reply> {
   return { data, text: data.value };
 }
 
-async function acquire(client: Client, request: LockRequest, signal: AbortSignal): Promise<Lock> {
+async function acquire(client: Client, request: LockRequest, signal: AbortSignal, io: Io): Promise<Lock> {
   const { name, ttl: ttlMs, wait: waitMs, value } = request;
   // Make a short call first, so that a wrong address fails at once. The wait for the lock retries through any outage, and would
   // hide it.
   await client.tokens.self({ signal });
-  return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: DELAY_MS });
+  let isWaiting = true;
+  // A log gets this note too, because the wait may have no end.
+  const explain = async (): Promise<void> => {
+    const reason = await reasonToWait(client, name);
+    if (isWaiting) io.stderr.write(`${printable(`waiting for the lock '${name}'${reason}`)}\n`);
+  };
+  const note = setTimeout(() => void explain(), NOTE_AFTER_MS);
+  try {
+    return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: DELAY_MS });
+  } finally {
+    isWaiting = false;
+    clearTimeout(note);
+  }
+}
+
+/** Returns the end of the note on a wait. It is empty between two holders, and if the token cannot read the lock. Never rejects. */
+async function reasonToWait(client: Client, name: string): Promise<string> {
+  try {
+    const holder = await client.holder(name, { timeoutMs: HOLDER_MS });
+    if (holder === null) return "";
+    return `, which is held${holder.value && ` by ${holder.value}`} with the token ${holder.token}`;
+  } catch (error) {
+    return isDisterError(error, "DISTER_ERR_DENIED") ? "" : `. The cluster does not answer; check with "dister status"`;
+  }
 }
 
 async function runCommand(

@@ -22,7 +22,7 @@ import { addressesText, type BalanceRequest, balance, type ChoiceText, explainBa
 import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
-import { addInstances, removeInstances, setMode } from "./instances.ts";
+import { addInstances, noteAcknowledgments, removeInstances, setMode } from "./instances.ts";
 import { checkRemoval } from "./removal.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
@@ -242,9 +242,10 @@ function addDrain(service: Command, session: Session, applications: Applications
     .addHelpText("after", examples("dister service drain web web-1", "dister service drain web web-1 --off"))
     .action((name: string, id: string, { wait: waitMs, minWait: minWaitMs, off, maintenance }: DrainOptions) => {
       const mode: InstanceMode = off === true ? "active" : maintenance === true ? "maintenance" : "draining";
-      return session.write(({ client, write }) =>
-        setMode(client, { name, id, mode, waitMs, minWaitMs }, write, applications),
-      );
+      return session.write(async ({ client, write }) => {
+        using _note = noteAcknowledgments(session.io, waitMs);
+        return await setMode(client, { name, id, mode, waitMs, minWaitMs }, write, applications);
+      });
     });
 }
 

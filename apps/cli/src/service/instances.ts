@@ -3,8 +3,10 @@ import { formatDuration } from "@dister/model/text";
 import type { InstanceMode } from "@dister/types/internal";
 import type { Applications, InstancePlace } from "../session/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
+import type { Io } from "../terminal/io.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+import { noteWait } from "../terminal/waiting.ts";
 import { servicesIn } from "./services.ts";
 
 /** Registers the instances of a file; other instances of these services remain. */
@@ -47,6 +49,12 @@ export async function setMode(
   const reply = propagatedReply(fact, result, waitMs);
   const isDrained = (one: InstancePlace) => one.id === id && one.service === name;
   return mode === "active" ? reply : await applications.withArrivals(reply, client, { isDrained, waitMs });
+}
+
+/** Says on a terminal that a change of mode, such as a drain, is waiting to be acknowledged. */
+export function noteAcknowledgments(io: Io, waitMs: number): Disposable | undefined {
+  if (waitMs === 0) return undefined;
+  return noteWait(io, `all nodes and callers to acknowledge the change, up to ${formatDuration(waitMs)}`);
 }
 
 /**

@@ -4,6 +4,7 @@ import https from "node:https";
 import { hostname } from "node:os";
 import { type Client, type ClientOptions, connect as connectClient, type WriteOptions } from "@dister/client";
 import { lightFetch } from "@dister/client/internal";
+import { verifiedFetch } from "@dister/client/internal/node";
 import { localNodeKeyPath } from "@dister/model/access";
 import { isDisterError, LIMITS } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
@@ -12,6 +13,7 @@ import type { Tunnel } from "../ssh/tunnel.ts";
 import { TOKEN_VARIABLE } from "../terminal/credentials.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
+import type { AnswerWait } from "../terminal/waiting.ts";
 import { splitList } from "./arguments.ts";
 
 /** Options of every command. */
@@ -29,6 +31,8 @@ export interface Connection {
   readonly client: Client;
   readonly urls: readonly string[];
   readonly write: WriteOptions;
+  /** The value of `--timeout`, for a command that has a time limit of its own. */
+  readonly timeoutMs?: number | undefined;
   /** Present if the client goes through SSH. */
   readonly tunnel?: Tunnel | undefined;
 }
@@ -58,27 +62,39 @@ export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
 export function connect(
   options: GlobalOptions &
     Pick<Io, "env"> &
-    Pick<Connection, "tunnel"> & { readonly warn?: ((message: string) => void) | undefined },
+    Pick<Connection, "tunnel"> & {
+      readonly warn?: ((message: string) => void) | undefined;
+      readonly wait?: AnswerWait;
+    },
   urls: readonly string[],
   overrides: ClientOptions = {},
 ): Connection {
-  const { timeout: timeoutMs, requestId, env, warn, tunnel } = options;
-  const onError = (error: Error) => isDisterError(error) && "fallback" in error.details && warn?.(error.message);
+  const { timeout: timeoutMs, requestId, env, warn, tunnel, wait } = options;
+  const onError = (error: Error): void => {
+    if (!isDisterError(error) || !("fallback" in error.details)) return;
+    // The notice explains the wait, and the answers of the other servers do not pass through `wait`.
+    wait?.[Symbol.dispose]();
+    warn?.(error.message);
+  };
   // Use HTTP, because most commands make one call, for which a WebSocket is slower. `onError` prints only notices of a fallback,
   // because commands report outages themselves.
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError } as const;
   const fetch = lightFetch((url, request) =>
     (url.startsWith("https:") ? https : http).request(url, { ...request, agent: tunnel }),
   );
+  const watched = wait && {
+    fetch: wait.watching(fetch),
+    verifiedFetch: (trustFile: string) => wait.watching(verifiedFetch(trustFile)),
+  };
   // A tunnel verifies its other end itself, so the client adds no TLS.
   const tunneled = tunnel && {
     env: { DISTER_TOKEN: tunnel.token },
     socketAgent: tunnel,
     localTrustFile: () => undefined,
   };
-  const platform = { env: withRootToken(env, urls), fetch, ...(warn && { warn }), ...tunneled };
+  const platform = { env: withRootToken(env, urls), fetch, ...watched, ...(warn && { warn }), ...tunneled };
   const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides, platform });
-  return { client, urls, tunnel, write: requestId === undefined ? {} : { requestId } };
+  return { client, urls, tunnel, timeoutMs, write: requestId === undefined ? {} : { requestId } };
 }
 
 /** Returns the token with which this user would call these addresses, or an empty text. */

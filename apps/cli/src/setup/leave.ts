@@ -9,6 +9,7 @@ import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machin
 import { exists, readText } from "../files/files.ts";
 import { asideSuffix, Machine, setupError } from "../machine/machine.ts";
 import { hasSystemd, System } from "../machine/system.ts";
+import { noteAcknowledgments } from "../service/instances.ts";
 import type { Applications } from "../session/applications.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
@@ -83,6 +84,7 @@ async function leaveCluster(
   const name = (await client.tokens.self()).name.slice(nodeTokenName("").length);
   await confirmDrain(client, name, io, options.yes);
   try {
+    using _note = noteAcknowledgments(io, options.drain.waitMs);
     machine.report((await drainMachine(client, name, { ...options.drain, reason: "leaving" })).text);
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_MACHINE_NOT_FOUND")) throw error;

@@ -54,8 +54,8 @@ test("a watch with --json prints progress only after the state", async () => {
 });
 
 test("a watch reports an outage once, and its end", async () => {
-  expect((await output([2_999, progress, 14_999, progress])).err).toBe("");
-  expect((await output([3_000, 60_000, progress, 15_000, put("1")])).err.split("\n")).toEqual([
+  expect((await output([2_999, put("1"), progress, 14_999, progress])).err).toBe("");
+  expect((await output([3_000, 60_000, put("1"), progress, 15_000, put("1")])).err.split("\n")).toEqual([
     "1970-01-01T00:00:03Z no answer from the cluster; retrying",
     "1970-01-01T00:01:03Z recovered",
     "1970-01-01T00:01:18Z no answer from the cluster; retrying",

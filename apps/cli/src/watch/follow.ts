@@ -32,9 +32,12 @@ export async function followEvents(
   const silence = new SilenceReport((text) => io.stderr.write(`${now()} ${text}\n`), clock);
   /** True once the initial state has arrived completely, so that each further event is a change. */
   let isCurrent = false;
+  let isFirst = true;
   try {
     for await (const event of client.watch(watched, { signal: ending.signal })) {
       silence.end();
+      if (isFirst && event.type === "progress" && !json) io.stderr.write("nothing matches yet; waiting for changes\n");
+      isFirst = false;
       // Skip `progress` events after the initial state, because they only show that the connection works.
       if (event.type !== "progress" || !isCurrent) show(event, isCurrent);
       isCurrent = event.type === "progress" || (isCurrent && event.type !== "compacted");

@@ -3,7 +3,7 @@ import { nearest } from "@dister/types/internal/arguments";
 import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
 
 /** The commands for a stopped node or a backup, each with its flags. A flag is `true` if it takes a value. */
-const COMMANDS = {
+export const COMMANDS = {
   restore: { from: true, othergroup: false, withoutpasswords: false, above: true, force: false, json: false },
   inspect: { from: true, json: false },
   keys: { from: true, prefix: true },

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { pipeline } from "node:stream/promises";
 import { inspectBackup } from "@dister/store/internal";
 import { type Config, DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
 import type { CommandLine, OfflineCommand } from "../config/command-line.ts";
@@ -45,12 +44,14 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     const { head, bytes, sha256 } = await inspectBackup(offlineParts().readFile(file));
     terminal.reply({ file, bytes, sha256, ...head }, backupLines(file, { head, bytes, sha256 }));
   },
-  async keys(line) {
-    const lines = backupKeys(offlineParts(), backupOf(line), line.options.get("prefix") ?? "");
-    await pipeline(lines, process.stdout, { end: false }).catch((error: NodeJS.ErrnoException) => {
-      // EPIPE is no error: a reader such as `head` has read enough.
-      if (error.code !== "EPIPE") throw error;
-    });
+  async keys(line, terminal) {
+    let isEmpty = true;
+    for await (const text of backupKeys(offlineParts(), backupOf(line), line.options.get("prefix") ?? "")) {
+      isEmpty = false;
+      // The listener of `main` reports a failed output.
+      if (await new Promise((resolve) => process.stdout.write(text, resolve))) return;
+    }
+    if (isEmpty) terminal.print(["the backup has no matching keys"]);
   },
   restore: onNode(async (line, terminal, config) => {
     const from = backupOf(line);

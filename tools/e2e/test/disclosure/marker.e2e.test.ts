@@ -10,12 +10,10 @@ import { z } from "zod";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { buildProgram } from "../../../../apps/cli/src/program.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";
-import { noSession } from "../../../../apps/cli/test/no-session.ts";
+import { commandsOf, noSession } from "../../../../apps/cli/test/no-session.ts";
 import { button, hasBrowser, open, page, see } from "../console/console-tab.ts";
 import { NOT_RUN, ROWS, type Row } from "./marker-rows.ts";
 import { contains, PLAIN, plantMarkers, SEALED, startStage } from "./marker-stage.ts";
-
-type Command = ReturnType<typeof buildProgram>;
 
 const stage = await startStage();
 const { client, url, secret } = stage;
@@ -27,15 +25,6 @@ beforeAll(async () => {
   background = await plantMarkers(stage);
 });
 afterAll(stage.end);
-
-/** Returns each command with its full name, without the groups that only contain commands. */
-function commandsOf(parent: Command, prefix = ""): [string, Command][] {
-  return parent.commands.flatMap((command): [string, Command][] => {
-    const name = prefix + command.name();
-    const inner = commandsOf(command, `${name} `);
-    return inner.length > 0 && command.registeredArguments.length === 0 ? inner : [[name, command], ...inner];
-  });
-}
 
 function expectMarkers(where: string, output: string, expected: readonly string[] = []): void {
   const found = [PLAIN, SEALED].filter((marker) => contains(output, marker));

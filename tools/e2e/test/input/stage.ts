@@ -6,7 +6,7 @@ import { type Child, type ChildOptions, WITHOUT_ROOT } from "@dister/testing/int
 import { onTestFinished } from "vitest";
 import { DISTER, ROOT, start } from "../programs.ts";
 
-const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
+export const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   dister: DISTER,
   disterd: [process.execPath, join(ROOT, "apps/daemon/bin/disterd.js")],
 };

@@ -154,3 +154,24 @@ test.runIf(hasProc())(
     await until(() => !existsSync(`/proc/${pid}/cwd`));
   },
 );
+
+test.runIf(hasProc())("a tree gets its stop signal if its owner is killed while it starts the tree", async () => {
+  const path = temporaryDirectory();
+  const JOB = `exec 2>/dev/null; trap 'echo goodbye; exit' USR1; : > "$0"; while [ -e "$0" ]; do sleep 0.05; done`;
+  const script = `import children from "node:child_process";
+    import { existsSync } from "node:fs";
+    const { spawn } = children;
+    children.spawn = (file, args, options) => {
+      const child = spawn(file, args, options);
+      if (!args.includes("job")) return child;
+      while (!existsSync("job"));
+      process.kill(process.pid, "SIGKILL");
+    };
+    (await import("node:module")).syncBuiltinESMExports();
+    const { startTree } = await import(${JSON.stringify(import.meta.resolve("./process-tree.ts"))});
+    const options = { env: process.env, stdin: "ignore", output: "capture", graceMs: 600_000, stopSignal: "SIGUSR1" };
+    await startTree(["sh", "-c", process.env.JOB, "job"], options);`;
+  const node = [process.execPath, "--conditions=@dister/source", "--input-type=module"];
+  const owner = new Child([...node, "-e", script], { cwd: path(), env: { JOB } });
+  await until(() => owner.output.includes("goodbye"));
+});

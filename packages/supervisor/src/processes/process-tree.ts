@@ -105,7 +105,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
   try {
     if (output === "capture") pipes = await openOutputPipes();
     const spareReaders = pipes?.map(({ spareReader }) => spareReader);
-    guard = await startGuard(id, graceMs, spareReaders);
+    guard = await startGuard(id, { signal: options.stopSignal ?? "SIGTERM", graceMs }, spareReaders);
     // A shell gives its background jobs a read-only `/dev/null`. This one is writable, so that `planSignal` can recognize them.
     if (stdin === "ignore") emptyInput = openSync(devNull, "r+");
     const targets = pipes?.map(({ writer }) => writer) ?? OUTPUT_TARGETS[output ?? "inherit"];
@@ -113,7 +113,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
     const { pid } = child;
     if (pid === undefined) throw (await once(child, "error"))[0];
     const target = ownsGroup ? -pid : pid;
-    guard.watch(target, options.stopSignal ?? "SIGTERM");
+    guard.watch(target);
     const processes = new TreeProcesses(id, target);
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
     const stopper = new TreeStopper(processes, { pid, exited }, graceMs);

@@ -1,9 +1,9 @@
 // Starts scripts/guard.sh, which is explained here because `ps` shows the whole text of the script.
 //
-// The first line of its input is the target and its stop signal. Each further line is the time
-// until SIGKILL in seconds, or is empty to dismiss the guard. The input ends when this process does. `send` signals the target
-// first, and then each marked process outside of it once. The order matters, because a shell whose child is killed first would go
-// on with its next command.
+// The first line of its input is the target, and each further line is the time until SIGKILL in seconds. An empty line dismisses the
+// guard. The input ends when this process does. That can be after the start of the command and before the first line, and the guard
+// then finds the processes by their mark alone. `send` signals the target first, and then each marked process outside of it once.
+// The order matters, because a shell whose child is killed first would go on with its next command.
 //
 // Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that
 // a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded. The guard
@@ -18,7 +18,7 @@ import { GUARD } from "./scripts/index.ts";
 /** A shell that ends a tree of processes when this process cannot, because it is killed or paused. */
 export interface Guard {
   /** Tells the guard which tree to end: the pid of the first process, or its process group as a negative id. */
-  watch(target: number, stopSignal: NodeJS.Signals): void;
+  watch(target: number): void;
   killAfter(this: void, ms: number): void;
   dismiss(this: void): void;
 }
@@ -38,9 +38,14 @@ export function guardedTree(pid: number): string | undefined {
  * @param readers - the descriptors from which their standard output and standard error can be read, if those are captured.
  * @throws on resource exhaustion.
  */
-export async function startGuard(id: string, graceMs: number, readers?: readonly number[]): Promise<Guard> {
+export async function startGuard(
+  id: string,
+  { signal, graceMs }: { readonly signal: NodeJS.Signals; readonly graceMs: number },
+  readers?: readonly number[],
+): Promise<Guard> {
   if (process.platform === "win32") return NO_GUARD;
-  const args = ["-c", GUARD, NAME, id, String(graceMs / 1_000), String(readers !== undefined)];
+  const stop = signal.slice("SIG".length);
+  const args = ["-c", GUARD, NAME, id, String(graceMs / 1_000), String(readers !== undefined), stop];
   const outputs = readers === undefined ? [] : [...readers, 1, 2];
   // The guard gets its own process group: signals to this process's group must not end it, and its `kill 0` must reach only its
   // own timers.
@@ -55,7 +60,7 @@ export async function startGuard(id: string, graceMs: number, readers?: readonly
   input.on("error", () => {});
   guard.unref();
   return {
-    watch: (target, stopSignal) => void input.write(`${target} ${stopSignal.slice("SIG".length)}\n`),
+    watch: (target) => void input.write(`${target}\n`),
     killAfter: (ms) => void input.write(`${(ms / 1_000).toFixed(3)}\n`),
     dismiss: () => void input.end("\n\n"),
   };

@@ -1,10 +1,10 @@
 # guard of dister: see tree-guard.ts
 # shellcheck shell=sh
 trap '' HUP INT QUIT TERM USR1 USR2
-id=$1 grace=$2 captured=$3 timer='' copies=''
+id=$1 grace=$2 captured=$3 stop=$4 timer='' copies=''
 send() {
   signal=$1 found=false files=$(grep -ls "$id" /proc/[0-9]*/environ)
-  kill -s "$signal" -- "$target" && found=true
+  [ "$target" ] && kill -s "$signal" -- "$target" && found=true
   for file in $files; do
     read -r stat < "${file%/*}/stat" || continue
     # shellcheck disable=SC2086 # splits the fields
@@ -13,8 +13,7 @@ send() {
   done
   $found
 }
-read -r target stop
-[ "$target" ] || exit
+read -r target && [ -z "$target" ] && exit
 while read -r seconds; do
   [ "$seconds" ] || kill -s KILL 0
   [ "$timer" ] && kill -s ALRM "$timer" && wait "$timer"
@@ -29,7 +28,7 @@ if $captured; then
 fi
 send "$stop"
 { sleep "$grace"; send KILL && send KILL; kill -s KILL 0; } &
-while kill -s 0 -- "$target" || send 0; do sleep 0.1; done
+while { [ "$target" ] && kill -s 0 -- "$target"; } || send 0; do sleep 0.1; done
 # shellcheck disable=SC2086 # two pids
 [ "$copies" ] && wait $copies
 kill -s KILL 0

@@ -19,8 +19,10 @@ import {
 } from "./evidence.ts";
 import type { Fleet, Service } from "./fleet.ts";
 
-/** The checks need 1,600 ms to fail. The second one is a margin for a busy machine. */
-const [SOAK_MS, HARMFUL_SOAK_MS] = [1_600, FAILS_AFTER_MS + 1_600 + 1_000];
+/** The checks need this long to fail, so it is the shortest soak. */
+const SOAK_MS = 1_600;
+/** How long the first stage that runs a harmful value must soak. One second is a margin for a busy machine. */
+const HARMFUL_STAGE_MS = FAILS_AFTER_MS + SOAK_MS + 1_000;
 /** A canary without requests would pass. This many requests include enough failures to raise an anomaly. */
 const MIN_REQUESTS = 90;
 /** The first round uses one of the first two harms of its list. */
@@ -189,10 +191,12 @@ export class Operator {
     const service = this.#service;
     const name = setting?.NAME ?? `${service}-restart-${++this.#changeCount}`;
     const harm = setting?.HARM;
+    // The canaries have a soak of their own, but the stages of the switch share one.
+    const stageCount = CANARY_SERVICES.includes(service) ? 1 : ROLLOUTS[service].stages!.length;
     const child = children.start(name, [
       ...[CLI, "--timeout=30s"],
       ...this.#commandFor(setting),
-      ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, `--message=${name}`],
+      ...[`--soak=${harm ? stageCount * HARMFUL_STAGE_MS : SOAK_MS}ms`, `--message=${name}`],
     ]);
     void child.ended.then((code) =>
       this.finished.push({ service, name: setting?.NAME, harm, code, endMs: Date.now() }),

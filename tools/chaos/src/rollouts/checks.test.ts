@@ -15,9 +15,10 @@ function life(service: string, id: string, name: string, [fromMs, toMs]: readonl
   ];
 }
 
-/** A slot that does not serve between two times. */
+/** A slot that has had a request, and does not serve between two times. */
 function gap(service: string, slot: string, [fromMs, toMs]: readonly number[]): ProgramEvent[] {
-  return [...life(service, `${slot}.1`, "old", [0, fromMs!]), ...life(service, `${slot}.2`, "new", [toMs!])];
+  const old = life(service, `${slot}.1`, "old", [0, fromMs!]);
+  return [...old, { ...old[1]!, type: "request" }, ...life(service, `${slot}.2`, "new", [toMs!])];
 }
 
 const overlap = [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [15, 25])];
@@ -83,6 +84,15 @@ test.each<[string, Partial<Evidence>, string?]>([
   ["a trial that ends late without the cluster", { ...lateTrial, outages: outage("nodes") }],
   ["a replacement without a gap", { programs: gap("free", "a", [20, 10]) }],
   ["a gap with free ports", { programs: gap("free", "a", [10, 20]) }, "by their own logs"],
+  [
+    "a gap before the first request of a slot",
+    { programs: gap("free", "a", [10, 20]).filter(({ type }) => type !== "request") },
+  ],
+  [
+    "a gap after a successor without requests",
+    { programs: [...gap("free", "a", [10, 40]), ...life("free", "a.3", "next", [5, 20])] },
+    "own logs",
+  ],
   [
     "a gap beside a serving process",
     { programs: [...gap("free", "a/1", [10, 20]), ...life("free", "a/2.3", "old", [0])] },

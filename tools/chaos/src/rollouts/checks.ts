@@ -71,7 +71,7 @@ function processGaps({ programs }: Evidence): Gap[] {
     atMs,
     start: starts.get(id)!,
   }));
-  return findGaps(changes).filter((gap) => !hasStandIn(programs, gap));
+  return findGaps(changes).filter((gap) => wasInUse(programs, gap) && !hasStandIn(programs, gap));
 }
 
 /** Returns the changes of the instances, each with the last process that its member had started by then. */
@@ -100,6 +100,17 @@ function findGaps(changes: readonly Change[]): Gap[] {
     }
   }
   return gaps;
+}
+
+/**
+ * Whether the slot had been in use before the gap. A process listens before it has passed its check. If another version arrives
+ * meanwhile, the first process of a slot is stopped at once, because no request has reached it.
+ */
+function wasInUse(programs: readonly ProgramEvent[], { last, fromMs }: Gap): boolean {
+  if (!CANARY_SERVICES.includes(last.service)) return true;
+  return programs.some(
+    ({ type, id, atMs }) => type === "request" && atMs <= fromMs && slotName(id) === slotName(last.id),
+  );
 }
 
 /** Whether an old process of another slot serves in place of this one, so that its member has one process for each slot all the time. */

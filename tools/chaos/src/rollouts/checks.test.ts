@@ -41,8 +41,17 @@ function failedRollout(
   return {
     programs,
     instances: ids.map((id) => ({ atMs: 0, member: id[0]!, type: "serving" as const })),
-    trials: [{ name: "bad", fromMs: 5, toMs: trialEndMs, hasSwitched }],
+    trials: [{ service, name: "bad", fromMs: 5, toMs: trialEndMs, hasSwitched }],
     rollouts: [{ service, name: "bad", harm, endMs: 100, code: null }],
+  };
+}
+
+/** The old process of slot 1 ends at 10 ms, and the next serves at 30 ms. Slot 2 has an old process, and the canary of a trial. */
+function abortedSwitch({ canaryMs = [5, 15], standbyMs = [0], hasSwitched = true, trialEndMs = 12 }) {
+  const second = [...life("free", "a/2.3", "old", standbyMs), ...life("free", "a/2.4", "new", canaryMs)];
+  return {
+    programs: [...gap("free", "a/1", [10, 30]), ...second],
+    trials: [{ service: "free", name: "new", fromMs: -9_000, toMs: trialEndMs, hasSwitched }],
   };
 }
 
@@ -107,6 +116,11 @@ test.each<[string, Partial<Evidence>, string?]>([
     { programs: [...gap("free", "a/1", [10, 20]), ...gap("free", "a/2", [15, 5])] },
     "own logs",
   ],
+  ["a rollback while a standby serves for the first slot", abortedSwitch({})],
+  ["such a rollback whose canary ends before the gap", abortedSwitch({ canaryMs: [5, 8] })],
+  ["a gap at a rollback before the switch", abortedSwitch({ hasSwitched: false }), "own logs"],
+  ["a gap long after a rollback", abortedSwitch({ trialEndMs: -5_000 }), "own logs"],
+  ["a gap whose standby ends in place of the canary", abortedSwitch({ standbyMs: [0, 15], canaryMs: [5] }), "own logs"],
   ["a drain with free ports", { programs: life("free", "a.1", "old", [0]), instances: drained }, "by a watch"],
   ["one fixed port after the other", { programs: [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [21, 25])] }],
   ["two fixed ports at once", { programs: overlap }, "more than one stage"],

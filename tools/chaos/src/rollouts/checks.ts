@@ -1,4 +1,11 @@
-import { CANARY_SERVICES, type Evidence, type InstanceEvent, type ProgramEvent, slotName } from "./evidence.ts";
+import {
+  CANARY_SERVICES,
+  type Evidence,
+  type InstanceEvent,
+  MARGIN_MS,
+  type ProgramEvent,
+  slotName,
+} from "./evidence.ts";
 import { rollbackViolations } from "./rollback-checks.ts";
 import { harmViolations, leftoverViolations } from "./trial-checks.ts";
 
@@ -62,7 +69,8 @@ function boundViolations(evidence: Evidence, source: string, found: readonly Gap
 }
 
 /** Returns the gaps of the slots of `dister run`, by the logs of their processes. */
-function processGaps({ programs }: Evidence): Gap[] {
+function processGaps(evidence: Evidence): Gap[] {
+  const { programs } = evidence;
   const starts = new Map(programs.filter(({ type }) => type === "value").map((event) => [event.id, event]));
   const changes = programs.map(({ id, type, atMs }) => ({
     place: slotName(id),
@@ -71,7 +79,9 @@ function processGaps({ programs }: Evidence): Gap[] {
     atMs,
     start: starts.get(id)!,
   }));
-  return findGaps(changes).filter((gap) => wasInUse(programs, gap) && !hasStandIn(programs, gap));
+  return findGaps(changes).filter(
+    (gap) => wasInUse(programs, gap) && !hasStandIn(programs, gap) && !isRolledBackSwitch(evidence, gap),
+  );
 }
 
 /** Returns the changes of the instances, each with the last process that its member had started by then. */
@@ -124,6 +134,22 @@ function hasStandIn(programs: readonly ProgramEvent[], { last, fromMs, toMs }: G
       return false;
   }
   return toMs !== Number.POSITIVE_INFINITY;
+}
+
+/**
+ * Whether a trial was rolled back while a standby served in place of the first slot. That leaves the standby alone until the first
+ * slot has started again; see "During a rollout" in docs/deploys/supervisor.md.
+ */
+function isRolledBackSwitch({ programs, trials }: Evidence, { last, fromMs, toMs }: Gap): boolean {
+  const first = `${last.member}/1`;
+  const others = programs.filter(({ member, id }) => member === last.member && slotName(id) !== first);
+  const hasEnded = ({ id }: ProgramEvent) =>
+    others.some((one) => one.id === id && one.type === "ending" && one.atMs < toMs);
+  const served = others.filter(({ type, atMs }) => type === "serving" && atMs < fromMs);
+  const canary = served.at(-1);
+  if (slotName(last.id) !== first || canary === undefined || !hasEnded(canary) || served.every(hasEnded)) return false;
+  const trial = trials.findLast((one) => one.service === last.service && one.fromMs <= canary.atMs);
+  return trial?.hasSwitched === true && fromMs <= trial.toMs + MARGIN_MS && toMs !== Number.POSITIVE_INFINITY;
 }
 
 function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toMs }: Gap): boolean {

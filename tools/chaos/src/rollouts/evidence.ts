@@ -12,6 +12,8 @@ export type Harm = (typeof HARMS)[number] | (typeof REQUEST_HARMS)[number] | "br
 export const CANARY_SERVICES: readonly string[] = ["free", "released"];
 export const INSTANCE_LEASE_MS = 4_000;
 export const ROLLOUT_LEASE_MS = 10_000;
+/** What a busy machine may add to a lease, or to the way of a change. */
+export const MARGIN_MS = 4_000;
 
 /** The variables and the release of a version, here called its value. The name is unique. */
 export interface Setting {
@@ -56,6 +58,7 @@ export interface StoredValue {
 
 /** The trial of a value, from a watch of the keys. A rollout that begins again after an outage has several. */
 export interface SeenTrial {
+  readonly service: string;
   readonly name: string;
   readonly fromMs: number;
   toMs: number;

@@ -102,7 +102,7 @@ export class Observer {
     if (seen?.toMs === NEVER_MS && seen.name !== name) seen.toMs = Date.now();
     if (name === undefined) return;
     if (seen?.toMs !== NEVER_MS) {
-      seen = { name, fromMs: Date.now(), toMs: NEVER_MS, hasSwitched: false };
+      seen = { service, name, fromMs: Date.now(), toMs: NEVER_MS, hasSwitched: false };
       this.#trialsByService.set(service, seen);
       this.trials.push(seen);
     }

@@ -5,14 +5,13 @@ import {
   type Evidence,
   INSTANCE_LEASE_MS,
   isRequestHarm,
+  MARGIN_MS,
   NEVER_MS,
   type Outage,
   type ProgramEvent,
   ROLLOUT_LEASE_MS,
 } from "./evidence.ts";
 
-/** What a busy machine may add to a lease. */
-const MARGIN_MS = 4_000;
 /** The time for an instance that has switched to connect again, and to replace its processes. */
 const RETURN_MS = 20_000;
 

@@ -65,7 +65,13 @@ const outage = (member: string, toMs = 3_000) => [{ member, fromMs: 50, toMs }];
 const [start] = life("released", "a.1", "new", [0]);
 const rollback = (atMs: number, name: string) => ({ atMs, service: "fixed", name, isRollback: true });
 const rolledBack = [...store(0, "old", "new"), rollback(50, "old")];
-const backAndForth = (id: string) => [...life("fixed", "a.1", "old", [60]), ...life("fixed", id, "new", [70])];
+/** A new member starts with the earlier value, and then with the one that was rolled back. */
+const oldThenNew = (id: string, atMs = 70) => [
+  ...life("fixed", "a.1", "old", [60]),
+  ...life("fixed", id, "new", [atMs]),
+];
+const backAndForth = (id: string) => [...life("fixed", "a.0", "new", [0, 55]), ...oldThenNew(id)];
+const lateStart = { stored: rolledBack, programs: oldThenNew("a.2", 5_000) };
 const afterCrash = backAndForth("a.2").map((event) => (event.id === "a.2" ? { ...event, member: "a2" } : event));
 
 test.each<[string, Partial<Evidence>, string?]>([
@@ -132,6 +138,9 @@ test.each<[string, Partial<Evidence>, string?]>([
   ["code 11 with the value", { rollouts: ended(11), stored: store(1, "new") }, "value is stored"],
   ["a return to a value that was rolled back", { stored: rolledBack, programs: backAndForth("a.2") }, "has returned"],
   ["a machine that has not seen a rollback yet", { stored: rolledBack, programs: backAndForth("b.2") }],
+  ["a new member that goes from its saved value to the next one", { stored: rolledBack, programs: oldThenNew("a.2") }],
+  ["a new member that does so long after the rollback", lateStart, "has returned"],
+  ["a new member that does so after a fault of the nodes", { ...lateStart, outages: outage("nodes") }],
   ["a return after a crash", { stored: rolledBack, programs: afterCrash }, "has returned"],
   ["a return after a crash with a full disk", { stored: rolledBack, programs: afterCrash, outages: outage("disk") }],
   ["a second rollback that stores a version", { stored: [...rolledBack, rollback(60, "older")] }, "repeated rollback"],

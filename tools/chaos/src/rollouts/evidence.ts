@@ -112,3 +112,10 @@ export function isRequestHarm(harm: Harm | undefined): boolean {
 export function slotName(id: string): string {
   return id.replace(/\.\d+$/, "");
 }
+
+/** Returns the end of the first `calmMs` without an outage after `startMs`. The outages are in the order of their starts. */
+export function afterCalm(startMs: number, calmMs: number, outages: readonly Outage[]): number {
+  let endMs = startMs + calmMs;
+  for (const { fromMs, toMs } of outages) if (fromMs < endMs) endMs = Math.max(endMs, toMs + calmMs);
+  return endMs;
+}

@@ -1,6 +1,6 @@
 // Checks that a rollback is final, and safe to repeat. All rollbacks of a run are without an argument.
 
-import { type Evidence, NEVER_MS, type StoredValue } from "./evidence.ts";
+import { afterCalm, type Evidence, MARGIN_MS, NEVER_MS, type StoredValue, slotName } from "./evidence.ts";
 
 export function rollbackViolations(evidence: Evidence): string[] {
   return [...Map.groupBy(evidence.stored, ({ service }) => service).values()].flatMap((versions) =>
@@ -24,6 +24,12 @@ function returnViolations({ programs, outages }: Evidence, rollback: StoredValue
       (one) => one.type === "serving" && one.instance === instance && earlierIds.has(one.id),
     );
     if (served === undefined || served.atMs > atMs) return [];
+    // A new member may have the earlier value from its state file, and hear of the later one just before it hears of the rollback.
+    const hasGoneBack = starts.some(
+      (one) => one.setting!.NAME === rolledBack && slotName(one.id) === slotName(served.id) && one.atMs < served.atMs,
+    );
+    const delays = outages.filter((one) => [member, "nodes", "agent"].includes(one.member) && one.toMs !== NEVER_MS);
+    if (!hasGoneBack && atMs <= afterCalm(rollback.atMs, MARGIN_MS, delays)) return [];
     // With a full disk, the next `dister run` cannot know of the rollback.
     const endMs = outages.find((outage) => outage.member === served.member && outage.toMs === NEVER_MS)?.fromMs ?? atMs;
     const wasUnsaved = outages.some(

@@ -1,13 +1,13 @@
 // Checks how far a harmful value gets, and that nothing of a trial remains after its rollout.
 
 import {
+  afterCalm,
   CANARY_SERVICES,
   type Evidence,
   INSTANCE_LEASE_MS,
   isRequestHarm,
   MARGIN_MS,
   NEVER_MS,
-  type Outage,
   type ProgramEvent,
   ROLLOUT_LEASE_MS,
 } from "./evidence.ts";
@@ -82,11 +82,4 @@ export function leftoverViolations({ programs, rollouts, stored, trials, outages
       ];
     });
   });
-}
-
-/** Returns the end of the first `calmMs` without an outage after `startMs`. The outages are in the order of their starts. */
-function afterCalm(startMs: number, calmMs: number, outages: readonly Outage[]): number {
-  let endMs = startMs + calmMs;
-  for (const { fromMs, toMs } of outages) if (fromMs < endMs) endMs = Math.max(endMs, toMs + calmMs);
-  return endMs;
 }

@@ -8,12 +8,16 @@ import { eventually, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { canBootMachines, installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";
 
-/** A POST takes a moment, so that a stop always meets open requests. `/slow` lasts while /tmp/busy exists. `/sh` runs its body. */
+/**
+ * A POST takes a moment, so that a stop always meets open requests. `/slow` lasts while /tmp/busy exists. `/sh` runs its body.
+ * `/order` adds a byte to the file `orders`.
+ */
 const SHOP = `const fs = require("node:fs");
 if (fs.existsSync("/tmp/broken")) process.exit(1);
 require("node:http").createServer(async (request, response) => {
   const body = await require("node:stream/consumers").text(request);
   if (request.url === "/sh") return require("node:child_process").exec(body, (_, out, errors) => response.end(out + errors));
+  if (request.url === "/order") fs.appendFileSync("/srv/shop/orders", ".");
   if (request.url === "/slow") fs.writeFileSync("/tmp/slow", "");
   do await new Promise((resolve) => setTimeout(resolve, 10)); while (request.url === "/slow" && fs.existsSync("/tmp/busy"));
   response.end(require("node:os").hostname());
@@ -86,8 +90,9 @@ async function startLoad(url = "http://127.0.0.1:8080") {
     console.log(`${failed.length} of ${lines.length} POSTs have failed, and the slowest took ${longestMs} ms`);
     return failed;
   };
+  const count = (text: string): number => load.output.split(text).length - 1;
   await served(vm1);
-  return { served, failures };
+  return { served, failures, count };
 }
 
 /** Lets the jobs of workers and the requests for `/slow` last until the returned function is called, or the test ends. */
@@ -291,21 +296,29 @@ function fairness(): void {
 }
 
 function onTwoMachines(): void {
-  test("no POST fails while one of them is stopped 20 times, and rebooted", async () => {
+  test("no POST that has reached a program fails while one of them is stopped 20 times, and rebooted", async () => {
     await vm2.sh(await vm1.sh("dister invite vm2 --role client"));
     const token = await vm1.sh("dister token create vm2 --run shop");
     await vm1.sh(`${INSTALL} --listen cluster:3001`);
     await vm2.sh(`echo ${token} | ${INSTALL} --listen cluster:3001 --stdin`);
-    const load = await startLoad("http://127.0.0.1:8081");
+    const load = await startLoad("http://127.0.0.1:8081/order");
+    let lossyStopCount = 0;
     for (let round = 0; round < 20; round++) {
+      const failedCount = load.count("failed");
       await vm2.sh("systemctl stop dister-shop");
       await load.served(vm1);
       await vm2.sh("systemctl start dister-shop");
       await load.served(vm2);
+      if (load.count("failed") > failedCount) lossyStopCount++;
     }
     await vm2.reboot();
     await load.served(vm2);
-    expect(await load.failures()).toEqual([]);
+    // The system resets a connection that arrives just as the port closes; see "Closing" in docs/deploys/proxy.md. Any other failure
+    // has another status, has reached a program, or comes with most stops.
+    expect((await load.failures()).filter((line) => !line.endsWith("failed: 502"))).toEqual([]);
+    for (const machine of [vm1, vm2])
+      expect(Number(await machine.sh("wc -c < /srv/shop/orders")), machine.name).toBe(load.count(machine.name));
+    expect(lossyStopCount).toBeLessThan(10);
   });
 
   test("at boot, the port refuses until the service can start", async () => {

@@ -7,7 +7,7 @@ import { until } from "@dister/testing/internal";
 import { Command } from "commander";
 import { afterAll, describe, expect, test } from "vitest";
 import * as deploys from "../src/deploy/index.ts";
-import { noSession } from "./no-session.ts";
+import { commandsOf, noSession } from "./no-session.ts";
 import { supervisedServices } from "./supervised.ts";
 
 const [{ node, directory, dister, store, startRun, startService, instancesOf }, halved] = await Promise.all([
@@ -130,18 +130,16 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
   ],
 };
 
-function namesBelow({ commands }: Command): string[] {
-  return commands.flatMap((one) =>
-    one.commands.length === 0 ? one.name() : namesBelow(one).map((name) => `${one.name()} ${name}`),
-  );
-}
-
 test("every command of deploys has a case", () => {
   const program = new Command();
   for (const [name, add] of Object.entries(deploys))
     if (name.startsWith("add")) (add as typeof deploys.addDeploy)(program, noSession);
   const covered = Object.keys(CASES).filter((name) => CASES[name]!.length > 0);
-  expect(covered.sort()).toEqual(namesBelow(program).sort());
+  expect(covered.sort()).toEqual(
+    commandsOf(program)
+      .map(([name]) => name)
+      .sort(),
+  );
 });
 
 function start(command: string, args: readonly string[], url: string) {

@@ -1,6 +1,7 @@
 // Tests what the README says about when the functions and events of a replica run, and about the snapshot of `close`.
 import { NO_LOGGER } from "@dister/types";
 import { beforeEach, describe, expect, test, vi } from "vitest";
+import { startReplica } from "../src/index.ts";
 import { watch } from "./memory-node.ts";
 import { type Host, Lab } from "./replica-lab.ts";
 
@@ -198,6 +199,13 @@ describe("the order of calls", () => {
     expect(warn.mock.calls.filter(([event]) => event === "a call is still waiting")).toEqual([
       [expect.anything(), { call: "waitForLeader", reason: expect.stringContaining("no connection to host") }],
     ]);
+  });
+
+  test("a start on too old a Node.js says which version it needs", async () => {
+    const versions = vi.spyOn(process, "versions", "get").mockReturnValue({ ...process.versions, node: "20.19.0" });
+    const starting = startReplica(lab.host().options());
+    versions.mockRestore();
+    await expect(starting).rejects.toThrow("@dister/raft needs Node.js 22.19");
   });
 
   test("a start restores and applies what the replica knows, and waitForLeader adds the rest", async () => {

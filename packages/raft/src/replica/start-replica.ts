@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { DisterError, type LogStore, type NodeId, type NodeInfo, type StateMachine } from "@dister/types";
 import { CONTRACT_CHECKS } from "@dister/types/internal/arguments";
+import { assertNodeVersion } from "@dister/types/internal/platform";
 import { IdentityFile } from "../identity/identity-file.ts";
 import { openStateMachine } from "../simple-state-machine.ts";
 import { makeDurableDirectory } from "../snapshot-file.ts";
@@ -22,7 +23,7 @@ const GROUP = "replica.raft.dister";
  * to, and never takes commands from another cluster.
  * @throws DisterError `DISTER_ERR_INVALID` for a wrong option; `DISTER_ERR_IDENTITY` if the directory, a part of it, or the stored
  *   state belongs to another replica; `DISTER_ERR_DAMAGED` or `DISTER_ERR_LOG_CORRUPT` if data is missing; `DISTER_ERR_LOCKED` if the
- *   directory is in use; `DISTER_ERR_CONFIG` if the port is in use, or the host name resolves to loopback;
+ *   directory is in use; `DISTER_ERR_CONFIG` if Node.js is too old, the port is in use, or the host name resolves to loopback;
  *   `DISTER_ERR_STOPPED` if `apply` or `restore` throws;
  *   `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`. Nothing stays open then.
  * @example
@@ -43,6 +44,7 @@ const GROUP = "replica.raft.dister";
  * ```
  */
 export async function startReplica<Result>(options: ReplicaOptions<Result>): Promise<Replica<Result>> {
+  assertNodeVersion(process.versions.node, "@dister/raft");
   const settings = replicaSettings(options);
   const lifetime = new Lifetime();
   try {

@@ -1,7 +1,7 @@
 import { DisterError } from "../base/errors.ts";
 
 /**
- * Rejects unsupported versions of Node.js, on which the database crashes the process without a message.
+ * Rejects unsupported versions of Node.js, on which the database crashes the process without a message, and Raft lacks built-in functions.
  * @throws DisterError `DISTER_ERR_CONFIG`.
  */
 export function assertNodeVersion(version: string = process.versions.node, who = "a node"): void {

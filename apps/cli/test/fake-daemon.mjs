@@ -36,4 +36,7 @@ createServer((request, response) => {
     "x-dister-cluster": "none",
   });
   response.end(JSON.stringify(ready ? answers[request.url] : problem));
-}).listen(Number(flags.ApiPort), flags.ApiHost, () => process.stdout.write('{"level":"info","msg":"node started"}\n'));
+}).listen(Number(flags.ApiPort), flags.ApiHost, () => {
+  for (const msg of ["store opened", "node started", "leader elected"])
+    process.stdout.write(`${JSON.stringify({ level: "info", msg, self: flags.Name === "node1" })}\n`);
+});

@@ -49,6 +49,14 @@ async function definitionOf(name: string) {
 
 const OK = { code: 0, out: "ok\n", err: "" };
 
+test("service add says that a drained instance stays out of use", async () => {
+  await dister("service add idle 127.0.0.1:1");
+  await dister("service drain idle 127.0.0.1:1 --wait 0");
+  const err = expect.stringContaining('draining until "dister service drain idle 127.0.0.1:1 --off"');
+  expect(await dister("service add idle 127.0.0.1:1")).toEqual({ ...OK, err });
+  expect((await client.services.get("idle"))!.instances[0]!.state).toBe("draining");
+});
+
 describe("service add", () => {
   test.each([
     "--check /health --tag v2,with%2Ccomma",

@@ -89,12 +89,13 @@ test("up says when its nodes take long to become ready, and stops on a signal me
   expect(io.out).not.toContain("Ctrl-C");
 });
 
-test("up shows lines of the level info only after its summary, and restarts a killed node", async () => {
+test("up restarts a killed node, and shows its new process id in place of the steps of its start", async () => {
   const ended = up("--nodes", "2");
   await io.seen(/Ctrl-C/);
-  expect(io.out).not.toContain("| info");
   process.kill(pidsIn(io.out)[0]!, "SIGKILL");
-  await io.seen(/node1 ended: killed by SIGKILL; restarting\nnode1 \| warn starting.*\nnode1 \| info node started/);
+  await io.seen(/node1 ended: killed by SIGKILL; restarting\nnode1 \| warn starting.*\nnode1 runs again, .* \d+\n/);
+  await io.seen(/node1 is now the leader, with the process id \d+\n/);
+  expect(io.out).not.toMatch(/\| info|node2 is now/);
   io.signal();
   expect(await ended).toBe(EXIT.done);
 });

@@ -71,7 +71,7 @@ export async function transferLeadership(
   const endMs = performance.now() + timeoutMs;
   while ((await client.health()).leader !== target) {
     if (performance.now() > endMs) {
-      const message = `${name} has not become the leader within ${formatDuration(timeoutMs)}. Check with "dister status" whether it is alive and has caught up`;
+      const message = `${name} has not become the leader within ${formatDuration(timeoutMs)}, but still may. Check with "dister status" whether it is alive and has caught up`;
       throw refused(message, "DISTER_ERR_TIMEOUT");
     }
     await sleep(POLL_MS);

@@ -92,7 +92,7 @@ async function reasonToWait(client: Client, name: string): Promise<string> {
   try {
     const holder = await client.holder(name, { timeoutMs: HOLDER_MS });
     if (holder === null) return "";
-    return `, which is held${holder.value && ` by ${holder.value}`} with the token ${holder.token}`;
+    return `, which is held${holder.value && ` by ${holder.value}`} with the fencing token ${holder.token}`;
   } catch (error) {
     return isDisterError(error, "DISTER_ERR_DENIED") ? "" : `. The cluster does not answer; check with "dister status"`;
   }

@@ -44,6 +44,8 @@ export async function addInstance(
   const result = await client.services.register({ name, instances: [instance] }, write);
   const oldAddress = old?.host === undefined ? address : writtenAddress(old.host, old.port ?? null);
   if (oldAddress !== address) warn(session.io, `this has replaced the instance with the same id at ${oldAddress}`);
+  if (old?.state === "draining" || old?.state === "maintenance")
+    warn(session.io, `${id} stays in the state ${old.state} until "${commandLine("service drain", name, id)} --off"`);
   return replaced(result, [
     ...omissions.map(({ what }) => what),
     ...goneItems("tag", old?.tags ?? [], instance.tags),
@@ -96,7 +98,7 @@ function omittedChecks({ checks }: Instance, { instance, isCheckGiven }: AddRequ
   const kind = { what: `${type} check`, keep: value === undefined ? undefined : ["--check", value] };
   return [
     ...(isCheckGiven || type === check.type ? [] : [kind]),
-    ...omitted(settings, check, options).map(({ what, keep }) => ({ what: `${what} of the check`, keep })),
+    ...omitted(settings, check, options).map(({ what, keep }) => ({ what: keep?.[0] ?? `${what} of the check`, keep })),
     ...further.map((one) => ({ what: `further ${one.type} check` })),
   ];
 }

@@ -60,10 +60,12 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const script = daemon ?? daemonScript();
   const endListening = onEnding(io, () => ending.abort());
   let isReady = false;
-  const show = (node: LocalNode, { level, text }: LogLine): void => {
-    // The usual steps of a start would bury the summary. During the stop, each node would warn that it loses the others.
-    const isRoutine = signal.aborted ? level === "info" || level === "warn" : !isReady && level === "info";
-    if (!isRoutine) output.write(`${node.name} | ${text}\n`);
+  const show = (node: LocalNode, line: LogLine): void => {
+    // During the stop, each node would warn that it loses the others.
+    if (line.level === "warn" && signal.aborted) return;
+    if (line.level !== "info") return void output.write(`${node.name} | ${line.text}\n`);
+    const news = isReady && !signal.aborted ? newsOf(node, line) : undefined;
+    if (news !== undefined) output.write(`${news}\n`);
   };
   // The first node opens existing data alone. If it refuses the data, there is one error, and no other node has written anything.
   const opener = existsSync(nodes[0]!.directory) ? nodes[0] : undefined;
@@ -127,6 +129,8 @@ function adapterArgs(host: string, offset: number): string[] {
 interface LogLine {
   readonly level?: string;
   readonly event?: string;
+  /** True if the event is about the node that logs it, as that of a new leader can be. */
+  readonly self?: boolean;
   readonly text: string;
 }
 
@@ -139,6 +143,13 @@ interface DaemonContext {
 
 /** The name of an event in docs/reference/log-events.md. */
 const STARTED_EVENT = "node started";
+
+/** Returns what a line of the level info means for somebody who tries the cluster, or undefined for a routine step. */
+function newsOf({ name, pid }: LocalNode, { event, self, text }: LogLine): string | undefined {
+  if (event === STARTED_EVENT) return `${name} runs again, with the process id ${pid}`;
+  if (event === "leader elected" && self) return `${name} is now the leader, with the process id ${pid}`;
+  return event === "instance changed" ? `${name} | ${text}` : undefined;
+}
 
 /** Runs `disterd` until it ends or `signal` aborts; resolves with its exit code or signal, as text. */
 function runDaemon(node: LocalNode, { script, env, show, signal }: DaemonContext): Promise<string> {
@@ -185,7 +196,7 @@ function readable(line: string): LogLine {
     } = JSON.parse(line) as { level: string; msg: string; [field: string]: unknown };
     const { error } = fields as { error?: { message?: string } };
     const shown = error?.message === undefined ? fields : { ...fields, error: error.message };
-    return { level, event: msg, text: `${level} ${msg} ${JSON.stringify(shown)}` };
+    return { level, event: msg, self: fields["self"] === true, text: `${level} ${msg} ${JSON.stringify(shown)}` };
   } catch {
     return { text: line };
   }

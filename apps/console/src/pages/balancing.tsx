@@ -59,7 +59,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
                       {chosen && <Badge state="leader" text="chosen" />} {visible(summary.replace("; chosen", ""))}
                     </span>
                   ),
-                  "broad wrapped",
+                  "wrapped",
                 ],
               ]}
             />

@@ -105,7 +105,7 @@ test("without the right, every command exits with 9", async () => {
 });
 
 test.for<[string, RegExp]>([
-  ["lock held -- true", /^waiting for the lock 'held', which is held by me with the token \d+\n/],
+  ["lock held -- true", /^waiting for the lock 'held', which is held by me with the fencing token \d+\n/],
   ["watch --service typo", /nothing matches yet/],
 ])("`%s` says what it is waiting for", async ([line, says]) => {
   expect((await dister(line, { until: says })).output).toMatch(says);

@@ -14,7 +14,14 @@ import {
   type StateMachine,
 } from "@dister/types";
 import { decodeMembership, invariant, LOG_START, NO_MEMBERSHIP, readEntry } from "@dister/types/internal";
-import { accepts, CONTRACT_CHECKS, checkMethods, checkString } from "@dister/types/internal/arguments";
+import {
+  type ArgumentCheck,
+  accepts,
+  CONTRACT_CHECKS,
+  checkFunction,
+  checkString,
+  invalidArgument,
+} from "@dister/types/internal/arguments";
 import { asBuffer } from "@dister/types/internal/platform";
 import { bytesOf } from "./given-bytes.ts";
 import { checksumOf, type Snapshot, SnapshotFile, type SnapshotPlace } from "./snapshot-file.ts";
@@ -23,9 +30,6 @@ import { TaskQueue } from "./task-queue.ts";
 /**
  * The state of an application, as three functions. They may return promises, and no two calls ever run at the same time. An
  * exception from any of them stops the replica.
- *
- * A state in memory must be empty at the start: the replica restores its last snapshot, and applies all later commands again. A
- * state that survives a restart needs {@link StateFunctions.appliedIndex}.
  * @typeParam Result - what `apply` returns, and `propose` reports.
  */
 export interface StateFunctions<Result> {
@@ -48,11 +52,32 @@ export interface StateFunctions<Result> {
    */
   restore(snapshot: Buffer, index: number): unknown;
   /**
-   * For a state that survives a restart: the last `index` that `apply` or `restore` has stored, in one transaction with its change.
-   * It is read once at the start, and commands up to it are not applied again. Default: 0.
+   * Says which commands the state already has. It is read once at the start.
+   * - `"in-memory"`: none, because each start begins with an empty state. The replica restores its last snapshot, and applies all
+   *   later commands again.
+   * - A number, for a state that survives a restart: the last `index` that `apply` or `restore` has stored, in one transaction with
+   *   its change, or 0 at the first start. Commands up to it are not applied again.
    */
-  readonly appliedIndex?: number | undefined;
+  readonly appliedIndex: number | "in-memory";
 }
+
+/** Returns the index up to which the state has the commands at a start. */
+export function storedIndexOf({ appliedIndex }: StateFunctions<unknown>): number {
+  return appliedIndex === "in-memory" ? 0 : appliedIndex;
+}
+
+/** `appliedIndex` has no default: a state on disk that was taken for one in memory would get its commands twice, without an error. */
+export const checkStateFunctions: ArgumentCheck = accepts.having({
+  apply: checkFunction,
+  snapshot: checkFunction,
+  restore: checkFunction,
+  appliedIndex(field, value) {
+    if (value === "in-memory" || (Number.isSafeInteger(value) && (value as number) >= 0)) return;
+    const allowed =
+      '"in-memory" for a state that is empty at each start, or the last index that a state on disk has stored (0 at first)';
+    throw invalidArgument(field, value, allowed);
+  },
+});
 
 /** Thrown in place of a call of the application, whose state is therefore still intact. */
 export class SkippedCall extends DisterError {}
@@ -66,7 +91,7 @@ const checkStorage = accepts.fields({
 /**
  * Returns a state machine for `RaftNode.start`, after it has restored the snapshot in the directory, if there is one.
  * @param storage - `directory` is created if it is missing, and belongs to this node alone. `owner` is the id of this node.
- * @throws DisterError `DISTER_ERR_INVALID` for a missing function, `DISTER_ERR_DAMAGED` for a damaged snapshot,
+ * @throws DisterError `DISTER_ERR_INVALID` for a missing function or `appliedIndex`, `DISTER_ERR_DAMAGED` for a damaged snapshot,
  *   `DISTER_ERR_IDENTITY` for the snapshot of another owner, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
  */
 export async function openStateMachine<R>(
@@ -74,7 +99,7 @@ export async function openStateMachine<R>(
   storage: SnapshotPlace,
 ): Promise<StateMachine<R> & { saveAtClose(): Promise<void> }> {
   // A missing `restore` would otherwise be noticed only at the first restart.
-  checkMethods("functions", functions, ["apply", "snapshot", "restore"]);
+  checkStateFunctions("functions", functions);
   checkStorage("storage", storage);
   const stateMachine = new SimpleStateMachine(functions, storage);
   await stateMachine.load();
@@ -116,7 +141,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
     this.#functions = functions;
     this.#file = new SnapshotFile(place);
     this.#fileAtClose = new SnapshotFile(place, "snapshot-at-close");
-    this.#storedIndex = functions.appliedIndex ?? 0;
+    this.#storedIndex = storedIndexOf(functions);
   }
 
   applied = (): LogPosition => this.#applied;
@@ -199,7 +224,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
 
   /** Saves an intact state in memory that has new commands, so that the next start runs `restore`. Raft must have stopped. */
   async saveAtClose(): Promise<void> {
-    const isInMemory = this.#functions.appliedIndex === undefined;
+    const isInMemory = this.#functions.appliedIndex === "in-memory";
     if (!isInMemory || this.#failure !== undefined || this.#lastCommandIndex <= this.#durable.index) return;
     try {
       await this.#save(this.#fileAtClose, await this.#takeSnapshot());

@@ -9,6 +9,7 @@ export async function openKeyMap(fileSystem = new MemoryFileSystem()): Promise<K
   let keys = new Map<string, string>();
   const stateMachine = await openStateMachine(
     {
+      appliedIndex: "in-memory",
       apply: (command) => {
         const [key, value]: [string, string] = JSON.parse(Buffer.from(command).toString());
         keys.set(key, value);

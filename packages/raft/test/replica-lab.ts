@@ -78,6 +78,7 @@ export class Host {
       rng,
       ...changes,
       stateMachine: {
+        appliedIndex: "in-memory",
         apply: (command) => this.commands.push(command.toString()),
         snapshot: () => JSON.stringify(this.commands),
         restore: (snapshot) => {

@@ -277,6 +277,20 @@ describe("a state on disk", () => {
     expect([indexes, host.commands.length]).toEqual([[next.index], count]);
   });
 
+  // A missing or misspelled field is undefined, and so is the result of a query without rows. SQL's `max` of no rows is null.
+  test.each([undefined, null, "7", "memory", -1, 0.5, Promise.resolve(7)])(
+    "is refused with the appliedIndex %o, before it gets any command again",
+    async (appliedIndex) => {
+      const [host] = await lab.cluster(1, { stateMachine: { appliedIndex: 0 } });
+      await lab.write(host, 3);
+      const [apply, restore] = [vi.fn(), vi.fn()];
+      const start = host.start({ stateMachine: { appliedIndex: appliedIndex as never, apply, restore } });
+      await expect(start).rejects.toMatchObject(failure("INVALID", "options.stateMachine.appliedIndex"));
+      await expect(start).rejects.toThrow('"in-memory" for a state that is empty at each start');
+      expect([apply.mock.calls, restore.mock.calls]).toEqual([[], []]);
+    },
+  );
+
   test("is refused together with a new directory", async () => {
     await expect(lab.host().start({ stateMachine: { appliedIndex: 5 } })).rejects.toMatchObject(
       failure("IDENTITY", "appliedIndex"),

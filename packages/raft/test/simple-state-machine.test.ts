@@ -15,6 +15,7 @@ const LONG = "x".repeat(2_000);
 async function open(fileSystem = new MemoryFileSystem(), overrides: Partial<StateFunctions<number>> = {}) {
   const state = { text: "" };
   const functions: StateFunctions<number> = {
+    appliedIndex: "in-memory",
     apply: (command) => {
       state.text += Buffer.from(command).toString();
       if (state.text.endsWith("!")) throw new Error("a bug in apply");

@@ -24,6 +24,7 @@ class Counter {
   receiver!: TransportReceiver;
 
   readonly functions: StateFunctions<number> = {
+    appliedIndex: "in-memory",
     apply: () => ++this.count,
     snapshot: () => Buffer.from(String(this.count)),
     restore: (bytes) => {
@@ -97,7 +98,11 @@ const PRIVATE = undefined;
 
 const TABLE: Record<string, ((counter: Counter) => EdgeCall | Promise<EdgeCall>) | undefined> = {
   raftOptions: () => ({ args: [raft.RAFT_DEFAULTS], call: raft.raftOptions }),
-  openStateMachine: ({ functions, storage }) => ({ args: [functions, storage], call: raft.openStateMachine }),
+  openStateMachine: ({ functions, storage }) => ({
+    args: [functions, storage],
+    call: raft.openStateMachine,
+    alsoRight: /appliedIndex = [03] \(number\)/,
+  }),
   "new RaftNode": PRIVATE,
   "RaftNode.start": startCall,
   "RaftNode#propose": ({ node }) => ({ args: [ONE], call: (payload) => node.propose(payload) }),

@@ -11,7 +11,7 @@ import { systemClock, systemRng } from "@dister/types/system";
 import type { CompactionOptions } from "../compactor.ts";
 import { RAFT_DEFAULTS } from "../core/options.ts";
 import { checkCompaction } from "../node-arguments.ts";
-import type { StateFunctions } from "../simple-state-machine.ts";
+import { checkStateFunctions, type StateFunctions } from "../simple-state-machine.ts";
 import { parseAddress } from "./address.ts";
 
 /** The options of {@link startReplica}. */
@@ -62,12 +62,7 @@ const checkOptions = accepts.fields<ReplicaOptions<unknown>>({
     }),
   ),
   network: accepts.resultOf("tcpNetwork({ secret }) of @dister/wire", accepts.methods("listen")),
-  stateMachine: accepts.having({
-    apply: checkFunction,
-    snapshot: checkFunction,
-    restore: checkFunction,
-    appliedIndex: optional(accepts.integer()),
-  }),
+  stateMachine: checkStateFunctions,
   logger: optional(CONTRACT_CHECKS.logger),
   electionTimeoutMs: optional(accepts.number(100, 60_000)),
   compaction: optional(checkCompaction),

@@ -3,7 +3,7 @@ import { DisterError, type LogStore, type NodeId, type NodeInfo, type StateMachi
 import { CONTRACT_CHECKS } from "@dister/types/internal/arguments";
 import { assertNodeVersion } from "@dister/types/internal/platform";
 import { IdentityFile } from "../identity/identity-file.ts";
-import { openStateMachine } from "../simple-state-machine.ts";
+import { openStateMachine, storedIndexOf } from "../simple-state-machine.ts";
 import { makeDurableDirectory } from "../snapshot-file.ts";
 import { parseAddress } from "./address.ts";
 import { guardedFunctions } from "./guarded-functions.ts";
@@ -35,6 +35,7 @@ const GROUP = "replica.raft.dister";
  *   storage: diskStorage("data"),
  *   network: tcpNetwork({ secret: process.env.SECRET }),
  *   stateMachine: {
+ *     appliedIndex: "in-memory",
  *     apply: (command) => lines.push(command.toString()),
  *     snapshot: () => JSON.stringify(lines),
  *     restore: (snapshot) => (lines = JSON.parse(snapshot.toString())),
@@ -87,7 +88,7 @@ async function openData<Result>(
   const stateMachine = await openStateMachine(guarded, { fileSystem, directory, owner: nodeId });
   lifetime.onClose(() => stateMachine.close());
   lifetime.onClose(() => (lifetime.failure === undefined ? stateMachine.saveAtClose() : undefined));
-  assertStateIsFromLog(guarded.appliedIndex ?? 0, log, stateMachine);
+  assertStateIsFromLog(storedIndexOf(guarded), log, stateMachine);
   return { identity, log, stateMachine };
 }
 

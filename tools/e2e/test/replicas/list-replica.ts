@@ -20,6 +20,7 @@ export async function startList({ address, directory, bootstrap }: Start) {
     storage: diskStorage(directory, { entriesPerFile: 4, preallocateBytes: 0 }),
     network: tcpNetwork({ secret: "long and random" }),
     stateMachine: {
+      appliedIndex: "in-memory",
       apply: (command) => {
         list.push(command.toString());
         command.fill(0);

@@ -50,7 +50,7 @@ async function connected(options: Partial<TcpPeersOptions>, logger: Logger = NO_
 async function replicaOptions(secret = "right"): Promise<ReplicaOptions<unknown>> {
   const [port] = await reservePorts(1);
   const address = `127.0.0.1:${port}`;
-  const stateMachine = { apply: String, snapshot: () => "", restore: String };
+  const stateMachine = { appliedIndex: "in-memory", apply: String, snapshot: () => "", restore: String } as const;
   const storage = diskStorage(newDirectory(), { preallocateBytes: 0 });
   return { address, bootstrap: [address], storage, network: tcpNetwork({ secret }), stateMachine, logger: NO_LOGGER };
 }

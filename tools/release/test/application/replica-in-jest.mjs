@@ -7,7 +7,12 @@ const { test, expect } = globalThis;
 test("a replica locks its directory, and restores its state after a restart", async () => {
   const address = process.env.ADDRESS;
   const restored = [];
-  const stateMachine = { apply: String, snapshot: () => "state", restore: (bytes) => restored.push(String(bytes)) };
+  const stateMachine = {
+    appliedIndex: "in-memory",
+    apply: String,
+    snapshot: () => "state",
+    restore: (bytes) => restored.push(String(bytes)),
+  };
   const options = {
     address,
     bootstrap: [address],

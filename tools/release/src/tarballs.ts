@@ -8,6 +8,7 @@ const { repository = "https://example.invalid/dister" } = JSON.parse(readFileSyn
 const into = join(ROOT, "tarballs");
 const work = mkdtempSync(join(tmpdir(), "dister-tarballs-"));
 try {
+  console.log("packing the packages");
   const packages = await stage(work, repository);
   rmSync(into, { recursive: true, force: true });
   mkdirSync(into);

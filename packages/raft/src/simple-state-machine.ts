@@ -52,7 +52,7 @@ export interface StateFunctions<Result> {
    */
   restore(snapshot: Buffer, index: number): unknown;
   /**
-   * Says which commands the state already has. It is read once at the start.
+   * Says which commands the state already has. Only its value at the start counts.
    * - `"in-memory"`: none, because each start begins with an empty state. The replica restores its last snapshot, and applies all
    *   later commands again.
    * - A number, for a state that survives a restart: the last `index` that `apply` or `restore` has stored, in one transaction with

@@ -1,8 +1,9 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import fs, { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@dister/testing";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { FileWatch } from "./file-watch.ts";
 
 let directory: string;
@@ -61,6 +62,21 @@ it("a file that the node replaces itself is not reported, however long that take
   replace("a");
   await nextCheck();
   expect(lost).toHaveLength(1);
+});
+
+it("no file is opened while the node replaces one, because Windows would refuse the rename", async () => {
+  const stat = vi.spyOn(fs.promises, "stat");
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    stat.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const checked = nextCheck();
+  version = undefined;
+  await checked;
+  await nextCheck();
+  // Only the first file was reached before the replacement began.
+  expect(stat.mock.calls.map(([path]) => path)).toEqual([join(directory, "a")]);
 });
 
 it("nothing is reported after the watch is closed", async () => {

@@ -61,7 +61,11 @@ export class FileWatch {
     const version = this.#parts.version();
     const files: string[] = [];
     // Check the files one after the other, so that a blocked disk occupies only one thread.
-    for (const path of this.#paths) files.push(await fileAt(path));
+    for (const path of this.#paths) {
+      // On Windows, `stat` opens the file for a moment, and a rename onto an open file fails.
+      if (this.#parts.version() === undefined) return undefined;
+      files.push(await fileAt(path));
+    }
     if (version === undefined || version !== this.#parts.version()) return undefined;
     const known = this.#known?.version === version ? this.#known : { version, files };
     this.#known = known;

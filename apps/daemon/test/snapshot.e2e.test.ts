@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type DiskLog, NodeFileSystem, openLog } from "@dister/log";
@@ -18,6 +18,8 @@ interface Part {
   readonly log: DiskLog;
   readonly store: Store;
   readonly raft: RaftNode<CommandOutcome>;
+  /** The errors with which the node has stopped itself. */
+  readonly fatal: readonly unknown[];
   close(): Promise<void>;
 }
 
@@ -76,9 +78,15 @@ async function start(id: string): Promise<Part> {
     logger: NO_LOGGER,
   });
   const store = await openStore({ path: join(directory, `${id}.db`), logger: NO_LOGGER });
+  const fatal: unknown[] = [];
   const raft = await RaftNode.start<CommandOutcome>(
     { log, stateMachine: store, transport: peers, clock, rng, logger: NO_LOGGER },
-    { id, bootstrapMembership: membership(), compaction: { checkpointEntries: 20, keepEntries: 10 } },
+    {
+      id,
+      bootstrapMembership: membership(),
+      compaction: { checkpointEntries: 20, keepEntries: 10 },
+      onFatal: (error) => void fatal.push(error),
+    },
   );
   const close = async (): Promise<void> => {
     running.delete(id);
@@ -87,7 +95,7 @@ async function start(id: string): Promise<Part> {
     await log.close();
     await store.close();
   };
-  const part = { id, peers, log, store, raft, close };
+  const part = { id, peers, log, store, raft, fatal, close };
   running.set(id, part);
   return part;
 }
@@ -141,6 +149,26 @@ describe("a server whose next entry is compacted", () => {
     await back.close();
     const again = await start(late);
     await until(async () => again.store.applied().index === lead.raft.status().lastIndex);
+    expect(again.store.kv(`key${written - 1}`)?.value).toBe("v".repeat((written - 1) % 300));
+  });
+
+  it("stops itself if it cannot replace its database, and catches up after a restart", async () => {
+    const late = ids[2]!;
+    await Promise.all(ids.slice(0, 2).map(start));
+    await write(400);
+    await until(async () => (await leader()).log.firstIndex() > 10);
+
+    // The store refuses to replace a database whose write-ahead log remains, as it does while another program has it open.
+    const obstacle = join(directory, `${late}.db-wal`);
+    const back = await start(late);
+    mkdirSync(obstacle);
+    await until(() => back.fatal.length > 0);
+    expect(back.fatal).toMatchObject([{ code: "DISTER_ERR_STOPPED", cause: { code: "DISTER_ERR_DISK" } }]);
+
+    await back.close();
+    rmSync(obstacle, { recursive: true });
+    const again = await start(late);
+    await until(async () => again.store.applied().index === (await leader()).raft.status().lastIndex);
     expect(again.store.kv(`key${written - 1}`)?.value).toBe("v".repeat((written - 1) % 300));
   });
 });

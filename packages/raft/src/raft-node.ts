@@ -508,7 +508,11 @@ export class RaftNode<R = unknown> {
   ): Promise<SnapshotReply> {
     const { stateMachine, log, logger } = this.#components;
     try {
-      const sink = await stateMachine.restore(header.position, header.membership, content);
+      const sink = await stateMachine.restore(header.position, header.membership, content).catch((error: unknown) => {
+        // A node that needs a snapshot applies no entry, so nothing else would notice that its state machine has stopped.
+        if (isDisterError(error, "DISTER_ERR_STOPPED")) this.#fail(error);
+        throw error;
+      });
       const facts = { from, index: header.position.index, chunks: content.chunkCount, bytes: content.byteCount };
       logger.info("receiving a snapshot", { ...facts, here: sink.chunkCount });
       try {

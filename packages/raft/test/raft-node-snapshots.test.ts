@@ -1,4 +1,4 @@
-import { LIMITS, type OutgoingSnapshot } from "@dister/types";
+import { DisterError, LIMITS, type OutgoingSnapshot } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { type MemoryNode, membersAt, set, settle, watch } from "./memory-node.ts";
 import { type Trial, trial } from "./memory-trial.ts";
@@ -147,6 +147,30 @@ describe("an interrupted snapshot", () => {
     const stopped = watch(leader.node.stop());
     await settle();
     expect(stopped.settled).toBe(true);
+  });
+});
+
+describe("a state machine that refuses a snapshot", () => {
+  it("stops the node if it has stopped for good", async () => {
+    const { t, follower } = await lagging();
+    const stopped = new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
+    follower.stateMachine.restore = () => Promise.reject(stopped);
+    await follower.start([1, 2, 3], membersAt(1, 2, 3), SMALL);
+    await t.until(() => follower.fatal.length > 0);
+    expect([follower.fatal, t.leader.fatal]).toEqual([[stopped], []]);
+  });
+
+  it("gets it again after any other error", async () => {
+    const { t, follower } = await lagging();
+    const { stateMachine } = follower;
+    const restore = stateMachine.restore.bind(stateMachine);
+    stateMachine.restore = () => {
+      stateMachine.restore = restore;
+      return Promise.reject(new Error("no space"));
+    };
+    await follower.start([1, 2, 3], membersAt(1, 2, 3), SMALL);
+    await t.until(() => stateMachine.get("k39") !== undefined);
+    expect(follower.fatal).toEqual([]);
   });
 });
 

@@ -97,6 +97,8 @@ export interface StateMachine<R = unknown> {
   /**
    * Starts to receive a snapshot; a second call ends the first transfer.
    * @param content - identity of the content, with which a suspended transfer can resume.
+   * @throws DisterError `DISTER_ERR_STOPPED` if the state machine has stopped for good, which stops the node. After any other
+   *   error, the leader offers the snapshot again.
    */
   restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink>;
   /** Releases the files of the state. No entry may be applied afterwards. */

@@ -118,7 +118,8 @@ export async function moveDatabaseAside(path: string): Promise<string> {
 export function replaceDatabase(path: string, incoming: string): Promise<void> {
   return guarded("replace", path, async () => {
     // A remaining write-ahead log of the old database would be replayed into the new one.
-    if (await exists(`${path}-wal`)) throw new Error("the write-ahead log still exists");
+    if (await exists(`${path}-wal`))
+      throw new Error("the write-ahead log still exists. Close every other program that has the database open");
     await sync(incoming);
     // The removal of the log must be durable before the rename, hence two syncs of the directory.
     await syncDirectory(dirname(path));

@@ -190,8 +190,7 @@ async function runUp(): Promise<void> {
   await dister(UP, "kv", "put", "greeting", "hello");
   assert((await fetch(`${urlOf(UP)}/ui/`, {})).ok);
   process.kill(Number(/(?:kill -9|taskkill \/F \/PID) (\d+)/.exec(up.output)![1]), "SIGKILL");
-  // `up` shows this event only for a restart.
-  await waitFor(() => up.output.includes("node started"));
+  await waitFor(() => up.output.includes("runs again"));
   for (const node of SERVERS) assert.equal(await dister(UP + node, "kv", "get", "greeting"), "hello");
   await kill(UP);
   for (const node of SERVERS) await waitFor(async () => !(await isOpen(portOf(UP + node))));

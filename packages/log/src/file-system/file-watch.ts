@@ -59,14 +59,14 @@ export class FileWatch {
 
   async #findLost(): Promise<string | undefined> {
     const version = this.#parts.version();
+    // On Windows, `stat` opens the file for a moment, and a rename onto an open file fails. So a replacement ends the check at once.
+    if (version === undefined) return undefined;
     const files: string[] = [];
     // Check the files one after the other, so that a blocked disk occupies only one thread.
     for (const path of this.#paths) {
-      // On Windows, `stat` opens the file for a moment, and a rename onto an open file fails.
-      if (this.#parts.version() === undefined) return undefined;
       files.push(await fileAt(path));
+      if (version !== this.#parts.version()) return undefined;
     }
-    if (version === undefined || version !== this.#parts.version()) return undefined;
     const known = this.#known?.version === version ? this.#known : { version, files };
     this.#known = known;
     return this.#paths.find((_, at) => files[at] !== known.files[at]);

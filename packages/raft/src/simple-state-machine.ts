@@ -74,7 +74,7 @@ export const checkStateFunctions: ArgumentCheck = accepts.having({
   appliedIndex(field, value) {
     if (value === "in-memory" || (Number.isSafeInteger(value) && (value as number) >= 0)) return;
     const allowed =
-      '"in-memory" for a state that is empty at each start, or the last index that a state on disk has stored (0 at first)';
+      '"in-memory" for a state that is empty at each start, or the last index that a state on disk has stored, read from that state at each start';
     throw invalidArgument(field, value, allowed);
   },
 });

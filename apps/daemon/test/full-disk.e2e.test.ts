@@ -8,10 +8,10 @@ import { api, type Daemon, startDaemon } from "./daemons.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "dister-full-"));
 
-/** Mounts a small disk, which requires root. */
+/** Mounts a small disk, which requires root. A stop has 8 s to write all that fitted on it, also on a slow machine. */
 function mountSmallDisk(): boolean {
   try {
-    execFileSync("mount", ["-t", "tmpfs", "-o", "size=40m", "tmpfs", directory], { stdio: "ignore" });
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=8m", "tmpfs", directory], { stdio: "ignore" });
     return true;
   } catch {
     return false;

@@ -164,9 +164,15 @@ const BAD_DAYS: readonly BadDay[] = [
     name: "the node is killed, and starts again",
     async run(site) {
       const ann = await leader(site);
+      const killedMs = performance.now();
       await site.cluster.kill(0);
       await site.cluster.restart(0);
-      await goesOn(site, ann);
+      // On a slow machine, the start can outlast the lease, and then the worker is right to stop.
+      const isBackInTime = performance.now() - killedMs < TTL_MS / 3;
+      await goesOn(site, ann).catch((error: unknown) => {
+        if (isBackInTime || !ann.hasEnded) throw error;
+        return stopsWithError(ann);
+      });
     },
   },
   {

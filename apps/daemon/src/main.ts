@@ -39,7 +39,7 @@ async function main(): Promise<void> {
     process.exitCode = await runOffline(command, line);
     return;
   }
-  keepHeapSmall(50);
+  keepHeapSmall({ growthPercent: 50, deadBufferMib: 32 });
   const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });

@@ -14,7 +14,7 @@ const { createNode } = await import("@dister/daemon");
 const node = await createNode({ SavePath: process.argv[1], Ports: { raft: 0, repl: 0, api: 0 } });
 printSettings();
 await node.stop();
-(await import("@dister/daemon/internal")).keepHeapSmall(50);
+(await import("@dister/daemon/internal")).keepHeapSmall({ growthPercent: 50, deadBufferMib: 32 });
 printSettings();
 `;
 
@@ -39,7 +39,7 @@ function printSize() {
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
   console.log(Math.round((young.space_used_size + young.space_available_size) / 2 ** 20));
 }
-keepHeapSmall(50);
+keepHeapSmall({ growthPercent: 50, deadBufferMib: 32 });
 shrinkHeap();
 printSize();
 letYoungHeapGrow();
@@ -55,4 +55,24 @@ test("under load, the young generation of the heap grows to 4 MiB, and no furthe
   const args = ["--input-type=module", "--eval", LOADED];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
   expect(stdout).toBe("1\n4\n");
+});
+
+/** Drops 256 MiB of buffers, and prints the most MiB that they have occupied. */
+const COPYING = `
+import { keepHeapSmall } from "../src/process/keep-heap-small.ts";
+keepHeapSmall({ growthPercent: 25, deadBufferMib: 8 });
+gc();
+const before = process.memoryUsage().arrayBuffers;
+let peak = 0;
+for (let count = 0; count < 1_024; count++) {
+  Buffer.allocUnsafeSlow(256 * 1_024);
+  peak = Math.max(peak, process.memoryUsage().arrayBuffers - before);
+}
+console.log(peak / 2 ** 20);
+`;
+
+test.runIf(process.versions.node.startsWith("24."))("dead buffers are freed at the size that is set", async () => {
+  const args = ["--expose-gc", "--input-type=module", "--eval", COPYING];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
+  expect(Number(stdout)).toBeCloseTo(8, 0);
 });

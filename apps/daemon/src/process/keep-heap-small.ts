@@ -4,20 +4,31 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 /** The young generation doubles while it is smaller than this, and so reaches 4 MiB. */
 const YOUNG_GROWS_BELOW_BYTES = 3 * 1024 * 1024;
 
+export interface HeapSettings {
+  /** How much the heap can grow between two full collections. */
+  readonly growthPercent: number;
+  /**
+   * How many MiB of dead buffers can gather before a collection; a multiple of 4. Only Node.js 24 can change it, and lets more
+   * than 64 gather by default. Node.js 22 always has 32.
+   */
+  readonly deadBufferMib: number;
+}
+
 /**
  * Makes V8 collect garbage sooner, from now on. Under load it would otherwise let the heap grow to several times the data in use.
  * Unlike a limit on the heap, this can never end the process. It changes the whole process, so an embedded node does not call it.
- * @param growthPercent - how much the heap can grow between two full collections. A smaller number costs more CPU time.
+ * Smaller settings cost more CPU time.
  */
-export function keepHeapSmall(growthPercent: number): void {
+export function keepHeapSmall({ growthPercent, deadBufferMib }: HeapSettings): void {
   setFlagsFromString("--semi-space-growth-factor=1");
   // Other threads cost more than they save in a young generation of this size.
   setFlagsFromString("--no-parallel-scavenge");
   setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
   // On a busy machine, the thread that frees dead buffers falls behind.
   setFlagsFromString("--no-concurrent-array-buffer-sweeping");
-  // Node.js 24 lets 64 MiB of dead buffers gather, and this returns to the 16 MiB of Node.js 22. Later versions lack the flag.
-  if (process.versions.node.startsWith("24.")) setFlagsFromString("--scavenger-max-new-space-capacity-mb=8");
+  // V8 collects when the new buffers have reached four times this capacity. Later versions lack the flag.
+  if (process.versions.node.startsWith("24."))
+    setFlagsFromString(`--scavenger-max-new-space-capacity-mb=${deadBufferMib / 4}`);
   // A small buffer that lasts keeps its whole block of the pool in memory, and newer versions of Node.js have blocks of 64 KiB.
   Buffer.poolSize = 8 * 1024;
 }

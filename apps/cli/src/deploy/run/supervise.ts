@@ -79,7 +79,8 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const ending = new AbortController();
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
-  keepHeapSmall(25);
+  // Each byte that passes through the proxy leaves a dead buffer behind.
+  keepHeapSmall({ growthPercent: 25, deadBufferMib: 8 });
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _watchdog = startWatchdog(io.env, log);

@@ -18,8 +18,13 @@ export interface WebServer {
 /**
  * @param upstreamPorts - one port, or several that take turns and are never given up.
  * @param directives - further directives for the only location. The cache zone `pages` exists.
+ * @param listen - parameters of the directive `listen`.
  */
-export function startNginx(upstreamPorts: number | readonly number[], directives = ""): Promise<WebServer> {
+export function startNginx(
+  upstreamPorts: number | readonly number[],
+  directives = "",
+  listen = "",
+): Promise<WebServer> {
   const servers = [upstreamPorts].flat().map((port) => `server 127.0.0.1:${port} max_fails=0;`);
   // The name of a group is also the header `Host`.
   const [group, upstream] =
@@ -31,7 +36,7 @@ export function startNginx(upstreamPorts: number | readonly number[], directives
     [WEB_SERVERS.nginx, "-p", ".", "-c", "config"],
     (port) => `daemon off; master_process off; pid pid; error_log stderr crit; events { worker_connections 19000; }
       http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m; ${group}
-        server { listen 127.0.0.1:${port}; location / { proxy_pass http://${upstream}; ${directives} } } }`,
+        server { listen 127.0.0.1:${port} ${listen}; location / { proxy_pass http://${upstream}; ${directives} } } }`,
   );
 }
 

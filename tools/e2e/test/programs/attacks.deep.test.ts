@@ -32,7 +32,9 @@ afterAll(() => cluster.stop());
 /** nginx passes WebSockets on. Its temporary files are small, because each unread download would otherwise take a gigabyte of the disk. */
 const NGINX_DIRECTIVES = `proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $http_connection;
   proxy_max_temp_file_size 1m;`;
-const FRONTS = { nginx: (port: number) => startNginx(port, NGINX_DIRECTIVES), caddy: startCaddy };
+/** As docs/deploys/proxy.md advises. Otherwise the sockets of nginx fill the memory for TCP, even if the proxy closes all of its own. */
+const NGINX_LISTEN = "sndbuf=256k";
+const FRONTS = { nginx: (port: number) => startNginx(port, NGINX_DIRECTIVES, NGINX_LISTEN), caddy: startCaddy };
 
 async function startShop(front?: keyof typeof FRONTS) {
   const site = new Site(cluster, `attacked-${++siteCount}`);

@@ -102,14 +102,15 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
   "env get": [unknown("S NAME"), ["stopped", "S TYPO", 4, /no variable TYPO/], noMajority("S NAME")],
   "env set": [
     // Variables can be set before the first deploy.
-    ["unknown", "S A=1", 0, /stored #1 .* no instance is running/],
+    ["unknown", "S A=1", 0, /stored #1 .* no instance is running\n\S+ is a new application/],
+    ["stopped", "S A=1", 0, /no instance is running\n$/],
     ["stopped", "S NAME=b -m why --expect /a", 0, /unchanged.*--expect has no effect.*--message has no effect/s],
     ["scaled to 0", "S A=1 --soak 0", 0, /no process has tried the change/],
     cannotStart("S A=1"),
     awaitsMajority("S A=1"),
   ],
   "env unset": [unknown("S NAME"), ["stopped", "S NAME TYPO", 0, /no variable TYPO/], awaitsMajority("S NAME")],
-  "env import": [onlyStored("S"), cannotStart("S"), awaitsMajority()],
+  "env import": [["unknown", "S", 0, /is a new application/], onlyStored("S"), cannotStart("S"), awaitsMajority()],
   "env reseal": [unknown(), ["stopped", "S", 1, /has no key pair/], awaitsMajority()],
   "env purge": [unknown(), noMajority()],
   "keypair create": [noMajority()],

@@ -244,9 +244,22 @@ function replyTo({ status, plan, rollout, following }: DeployResult, { wait = fa
       ? `unchanged: ${service} already has this as ${name}`
       : `stored ${name} of ${service} without trying it`;
   const reply = followedReply(data, decided, following);
-  const isPending = plan.runsReleaseCommand && stages.length === 0 && following.followed.length === 0;
-  const pending = `\nIts release command runs on the first machine that starts, as with "${commandLine("run --install", service)}".`;
-  return isPending ? { ...reply, text: reply.text + pending } : reply;
+  const isUnused = stages.length === 0 && following.followed.length === 0;
+  return isUnused ? { ...reply, text: [reply.text, ...unusedVersionLines(plan)].join("\n") } : reply;
+}
+
+/** Returns the advice for a version that no instance runs yet. */
+function unusedVersionLines({ service, before, version, runsReleaseCommand }: Plan): string[] {
+  if (runsReleaseCommand)
+    return [
+      `Its release command runs on the first machine that starts, as with "${commandLine("run --install", service)}".`,
+    ];
+  // Variables can be set before the first deploy, so an unknown name is no error.
+  if (before === undefined && version !== NO_VERSION && !version.release)
+    return [
+      `${service} is a new application. If you have mistyped its name, run "${commandLine("destroy", service)}".`,
+    ];
+  return [];
 }
 
 /** Runs the command of `--verify` once. Its output is shown only if it fails, because it runs every few seconds. */

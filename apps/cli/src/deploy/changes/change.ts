@@ -165,7 +165,7 @@ export async function runChange(
       for (const warning of [...plan.warnings, ...idleOptionWarnings(plan, flags)]) warn(io, warning);
       showChanges(plan.before ?? NO_VERSION, plan.version, flags, session);
       if (!session.json && plan.version !== (plan.before ?? NO_VERSION))
-        io.stdout.write(`${[...strategyLines(plan), policyText(plan)].join("\n")}\n\n`);
+        io.stdout.write(`${[...creationLines(plan), ...strategyLines(plan), policyText(plan)].join("\n")}\n\n`);
     },
   };
   const retryOf = ({ version }: Plan): Retry => ({
@@ -206,6 +206,12 @@ export async function runChange(
   }
 }
 
+/** Points out a name that may be mistyped. That is no error, because variables can be set before the first deploy. */
+function creationLines({ service, before, stages }: Plan): string[] {
+  const isNew = before === undefined && stages.length === 0;
+  return isNew ? [`${service} has no version yet, so this change creates the application.`] : [];
+}
+
 /** Names the options that were given, but have nothing to act on in this plan. */
 function idleOptionWarnings({ version, before = NO_VERSION, stages, bake }: Plan, flags: ChangeFlags): string[] {
   const isUnchanged = version === before;
@@ -244,22 +250,9 @@ function replyTo({ status, plan, rollout, following }: DeployResult, { wait = fa
       ? `unchanged: ${service} already has this as ${name}`
       : `stored ${name} of ${service} without trying it`;
   const reply = followedReply(data, decided, following);
-  const isUnused = stages.length === 0 && following.followed.length === 0;
-  return isUnused ? { ...reply, text: [reply.text, ...unusedVersionLines(plan)].join("\n") } : reply;
-}
-
-/** Returns the advice for a version that no instance runs yet. */
-function unusedVersionLines({ service, before, version, runsReleaseCommand }: Plan): string[] {
-  if (runsReleaseCommand)
-    return [
-      `Its release command runs on the first machine that starts, as with "${commandLine("run --install", service)}".`,
-    ];
-  // Variables can be set before the first deploy, so an unknown name is no error.
-  if (before === undefined && version !== NO_VERSION && !version.release)
-    return [
-      `${service} is a new application. If you have mistyped its name, run "${commandLine("destroy", service)}".`,
-    ];
-  return [];
+  const isPending = plan.runsReleaseCommand && stages.length === 0 && following.followed.length === 0;
+  const pending = `\nIts release command runs on the first machine that starts, as with "${commandLine("run --install", service)}".`;
+  return isPending ? { ...reply, text: reply.text + pending } : reply;
 }
 
 /** Runs the command of `--verify` once. Its output is shown only if it fails, because it runs every few seconds. */

@@ -165,13 +165,15 @@ const BAD_DAYS: readonly BadDay[] = [
     async run(site) {
       const ann = await leader(site);
       const killedMs = performance.now();
+      const isLate = (): boolean => performance.now() - killedMs > TTL_MS / 3;
+      const endsLate = ann.ended.then(isLate);
       await site.cluster.kill(0);
       await site.cluster.restart(0);
       // On a slow machine, the start can outlast the lease, and then the worker is right to stop.
-      const isBackInTime = performance.now() - killedMs < TTL_MS / 3;
-      await goesOn(site, ann).catch((error: unknown) => {
-        if (isBackInTime || !ann.hasEnded) throw error;
-        return stopsWithError(ann);
+      const isBackLate = isLate();
+      await goesOn(site, ann).catch(async (error: unknown) => {
+        if (!(isBackLate && ann.hasEnded && (await endsLate))) throw error;
+        await stopsWithError(ann);
       });
     },
   },

@@ -8,8 +8,8 @@ export interface HeapSettings {
   /** How much the heap can grow between two full collections. */
   readonly growthPercent: number;
   /**
-   * How many MiB of dead buffers can gather before a collection; a multiple of 4. Only Node.js 24 can change it, and lets more
-   * than 64 gather by default. Node.js 22 always has 32.
+   * How many MiB of dead buffers can gather before a collection; a multiple of 4. It takes effect only in Node.js 24, whose default
+   * is above 64. Node.js 22 always has 32.
    */
   readonly deadBufferMib: number;
 }

@@ -39,7 +39,7 @@ const fullDisk = (line: string, code = 1): Case => [`ulimit -f 0; ${line}`, code
 const WAITS_FOR_LOCK = /waiting for the lock 'job'|ERROR/;
 
 export const ROWS: Readonly<Record<string, Row>> = {
-  init: offline(fullDisk("dister init --dir full --address 127.0.0.1 --base-port $PORT")),
+  init: offline(fullDisk("dister init --dir full --address 127.0.0.1 --base-port $BASE_PORT")),
   invite: call("", ["invite", 8, /dister init/]),
   join: offline(["join --dir new", 2, /standard input is empty/]),
   leave: offline(["leave --dir typo", 0, /there is no node here/]),
@@ -118,7 +118,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   recover: offline(["recover --SavePath=typo --yes", 1, /nothing to recover/]),
 
   console: { ...local("--no-open"), isOpen: true },
-  relay: offline(["DISTER_URL=http://127.0.0.1:$PORT dister relay", 3, /does not answer/]),
+  relay: offline(["DISTER_URL=http://127.0.0.1:$CLOSED_PORT dister relay", 3, /does not answer/]),
   completion: offline(["completion typo", 2, /invalid/]),
   version: offline(lostOutput("dister version")),
   help: offline(["help typo", 2, /unknown command/]),

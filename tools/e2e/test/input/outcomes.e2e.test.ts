@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { buildProgram } from "../../../../apps/cli/src/program.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";
+import { freeBase } from "../../../../apps/cli/test/free-base.ts";
 import { commandsOf, noSession } from "../../../../apps/cli/test/no-session.ts";
 import { COMMANDS } from "../../../../apps/daemon/src/config/command-line.ts";
 import { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
@@ -19,6 +20,7 @@ import { PROGRAMS } from "./stage.ts";
 
 const cluster = await DaemonCluster.start(3);
 const closed = await reservePort();
+const basePort = await freeBase();
 const anonymous = connect({ urls: cluster.url(0) });
 const env = { DISTER_URL: cluster.url(0), DISTER_TOKEN: (await anonymous.tokens.bootstrap()).secret };
 const client = connect({ urls: env.DISTER_URL, token: env.DISTER_TOKEN });
@@ -59,7 +61,12 @@ async function dister(line: string, { io = new Capture(env), until: pattern }: R
 
 async function shell(line: string) {
   const programs = Object.entries(PROGRAMS).map(([name, words]) => `${name}() { "${words.join('" "')}" "$@"; }`);
-  const variables = { ...env, PORT: String(closed.port), RUNNING: join(cluster.directory, "node1.json") };
+  const variables = {
+    ...env,
+    CLOSED_PORT: String(closed.port),
+    BASE_PORT: String(basePort),
+    RUNNING: join(cluster.directory, "node1.json"),
+  };
   const child = start(["sh", "-c", [...programs, line].join("\n")], { env: variables });
   return { code: (await child.ended).code, output: child.output };
 }

@@ -33,12 +33,11 @@ const WALKS: [string, Walk][] = [
 
 let cluster: AttackedCluster;
 let term: number;
-/** The longest pause of any node for any of the largest accepted requests. */
-let acceptedMs = 0;
+let acceptedAtStartMs: number;
 
-beforeAll(async () => {
-  cluster = await AttackedCluster.start();
-  term = await cluster.term();
+/** Returns the longest pause of any node for any of the largest accepted requests. */
+async function measureAcceptedMs(): Promise<number> {
+  let acceptedMs = 0;
   for (const name of NAMES) {
     for (const largest of Object.values(LARGEST[name] ?? {})) {
       const body = JSON.stringify(largest(roomOf(name), (item) => item));
@@ -55,6 +54,13 @@ beforeAll(async () => {
       }
     }
   }
+  return acceptedMs;
+}
+
+beforeAll(async () => {
+  cluster = await AttackedCluster.start();
+  term = await cluster.term();
+  acceptedAtStartMs = await measureAcceptedMs();
 });
 afterAll(() => cluster.close());
 
@@ -68,7 +74,7 @@ test("the attack knows the largest body of each operation that takes a large one
 });
 
 test("the largest accepted requests cause no election", async () => {
-  expect(acceptedMs).toBeLessThan(PAUSE_MS_MAX);
+  expect(acceptedAtStartMs).toBeLessThan(PAUSE_MS_MAX);
   expect([await cluster.term(), cluster.takeFailures()]).toEqual([term, []]);
 });
 
@@ -77,7 +83,10 @@ test.for(WALKS)("no refusal of %s blocks a node for longer than the largest acce
     await cluster.takePauseMs();
     for await (const [name, send] of walk(cluster)) {
       await send();
-      expect.soft(await cluster.takePauseMs(), name).toBeLessThanOrEqual(acceptedMs);
+      const refusedMs = await cluster.takePauseMs();
+      if (refusedMs <= acceptedAtStartMs) continue;
+      // The speed of a virtual CPU can halve within minutes, so a longer pause is compared with what an acceptance costs now.
+      expect.soft(refusedMs, name).toBeLessThanOrEqual(await measureAcceptedMs());
     }
   });
   expect([await cluster.term(), cluster.takeFailures()]).toEqual([term, []]);

@@ -14,28 +14,27 @@ catalog:
   dns-packet: ^5.6.1
   esbuild: ^0.28.2
   express: ^5.3.0
-  fast-check: ^4.10.2
+  fast-check: ^5.0.1
   jsonc-parser: ^3.3.1
-  mysql2: ^3.24.6
+  mysql2: ^3.27.0
   pg: ^8.23.1
   pino: ^10.4.0
   tsup: ^9.0.0
+  # Version 6 is for the tools that call the API of the compiler. Version 7 is `tsc`.
   typescript: npm:@typescript/typescript6@6.0.2
-  typescript-native: npm:typescript@7.0.2
-  vitest: ^5.1.1
+  typescript-native: npm:typescript@7.1.2
+  vitest: ^5.1.2
   ws: ^8.23.4
   yaml: ^2.9.1
   # Only patches: packages/types/src/schema/first-issue.ts depends on how Zod runs a schema.
-  zod: ~4.6.7
+  zod: ~4.7.3
 allowBuilds:
   esbuild: true
   protobufjs: false # its script only warns of versions
   better-sqlite3: false # version 13 ships its binaries in the package
 verifyDepsBeforeRun: install # a script in a fresh clone installs first
-ignoredOptionalDependencies:
-  - recheck-jar # needs Java; recheck has a native program, and falls back on JavaScript
 updateNotifier: false
 preferSymlinkedExecutables: true
-peerDependencyRules:
-  allowedVersions:
-    openapi-typescript>typescript: "6" # it declares version 5; its test shows that 6 works
+overrides:
+  recheck-jar:optional: "-" # needs Java; recheck has a native program, and falls back on JavaScript
+  openapi-typescript>typescript:peer: "6" # it declares version 5; its test shows that 6 works

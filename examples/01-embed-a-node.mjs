@@ -1,5 +1,4 @@
 // A node inside your own program: no other process, the data in a directory.
-import "./suitable-node.mjs";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

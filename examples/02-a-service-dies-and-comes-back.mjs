@@ -1,5 +1,4 @@
 // A service is registered, one of its backends dies and comes back: the registry and the balancer notice.
-import "./suitable-node.mjs";
 import { createServer } from "node:net";
 import { reservePorts, startTestNode } from "@dister/daemon/testing";
 

@@ -1,5 +1,4 @@
 // A probe, and the logic that one lost packet does not take a node out, without any cluster.
-import "./suitable-node.mjs";
 import { createServer } from "node:net";
 import { RiseFall, tcpProbe } from "@dister/health";
 

@@ -1,6 +1,6 @@
 // Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
 import "./end-with-parent.mjs";
-import { install, run, toolEnvironment } from "./toolchain.mjs";
+import { run, toolEnvironment } from "./toolchain.mjs";
 
 const isDemo = process.argv[2] === "--demo";
 /** The example of the README imports the library, and the demo imports the daemon. */
@@ -9,10 +9,9 @@ const END_WITH_PARENT = "--import=./tools/end-with-parent.mjs";
 
 /** Runs one step after the other, until one fails. */
 async function start() {
-  console.log("installing Node.js, if necessary, and dependencies");
-  const installing = install(["--frozen-lockfile", "--loglevel=error"]);
   const env = toolEnvironment();
-  const installed = await installing;
+  console.log("installing dependencies");
+  const installed = await run("pnpm", ["install", "--frozen-lockfile", "--loglevel=error"], env);
   if (installed !== 0) return installed;
   console.log("building the programs, the console, and the library");
   const args = ["--silent", "turbo", "run", ...TASKS, "--output-logs=errors-only"];

@@ -1,60 +1,39 @@
-// Finds Node.js and pnpm for this repository, or brings what is missing through npx: a machine with only git, an older
-// Node.js and npm needs nothing installed by hand, and one that has both downloads neither.
+// Finds pnpm for this repository, or brings it through npx, so that a machine needs only git, Node.js, and npm.
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-const NODE_VERSION = "24.21.0";
 const { devEngines } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
-const PNPM = `pnpm@${devEngines.packageManager.version}`;
-/** The versions are exact, so the registry is asked nothing else. */
+const PNPM_VERSION = devEngines.packageManager.version;
+/** The version is exact, so the registry is asked nothing else. */
 const NPX_FLAGS = ["--yes", "--prefer-offline", "--no-audit", "--no-update-notifier"];
 
-/** True for the versions of Node.js that everything here runs on. */
-export function fits(version) {
-  const [major, minor] = version.split(".").map(Number);
-  return (major === 22 && minor >= 19) || (major === 24 && minor >= 11) || major >= 26;
-}
+const majorOf = (version) => Number.parseInt(version, 10);
 
-/** The environment in which `node` is the right one. */
-export function nodeEnvironment() {
-  if (fits(process.versions.node)) return process.env;
-  if (process.platform !== "linux") {
-    console.error(`dister needs Node.js 22.19, 24.11 or 26 and newer; this is ${process.version}.`);
+/** Returns the environment in which `pnpm` is the right one. Ends the process if Node.js is too old for this repository. */
+export function toolEnvironment() {
+  if (majorOf(process.versions.node) < 26) {
+    console.error(`dister needs Node.js 26 or newer; this is ${process.version}.`);
     process.exit(1);
   }
-  // A Node.js binary as an npm package, without an install script.
-  return withPackage(`node-linux-${process.arch}@${NODE_VERSION}`, process.env);
-}
-
-/** The environment in which `node` and `pnpm` are the right ones. */
-export function toolEnvironment() {
-  const env = { ...nodeEnvironment(), TURBO_TELEMETRY_DISABLED: "1" };
-  return hasPnpm() ? env : withPackage(PNPM, env);
-}
-
-/** Runs `pnpm install` for the right Node.js, but with the present one: it need not wait for a download. */
-export function install(flags) {
-  const args = ["install", ...flags, ...(fits(process.versions.node) ? [] : [`--config.node-version=${NODE_VERSION}`])];
-  return hasPnpm() ? run("pnpm", args) : run("npx", [...NPX_FLAGS, `--package=${PNPM}`, "--", "pnpm", ...args]);
+  const env = { ...process.env, TURBO_TELEMETRY_DISABLED: "1" };
+  // On Windows, `env` may also have `Path`. Node.js passes on the spelling that sorts first, which is `PATH`.
+  return hasPnpm() ? env : { ...env, PATH: pathWithPnpm() };
 }
 
 function hasPnpm() {
   const probe = spawnSync(...spawnArguments("pnpm", ["--version"], { encoding: "utf8" }));
-  return probe.status === 0 && Number.parseInt(probe.stdout, 10) >= 10;
+  return probe.status === 0 && majorOf(probe.stdout) >= majorOf(PNPM_VERSION);
 }
 
 /** npx puts what it brings in front of the path: asked for that once, it need not stand between us and what runs. */
-function withPackage(name, env) {
-  const args = [...NPX_FLAGS, `--package=${name}`, "--", "node", "-p", "process.env.PATH"];
-  const asked = spawnSync(
-    ...spawnArguments("npx", args, { env, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }),
-  );
+function pathWithPnpm() {
+  const args = [...NPX_FLAGS, `--package=pnpm@${PNPM_VERSION}`, "--", "node", "-p", "process.env.PATH"];
+  const asked = spawnSync(...spawnArguments("npx", args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }));
   if (asked.status !== 0) {
-    console.error(`npx could not bring ${name}.`);
-    process.exit(asked.status ?? 1);
+    console.error(`npx could not bring pnpm ${PNPM_VERSION}.`);
+    process.exit(asked.status || 1);
   }
-  // On Windows, `env` may also have `Path`. Node.js passes on the spelling that sorts first, which is `PATH`.
-  return { ...env, PATH: asked.stdout.trim().split("\n").at(-1) };
+  return asked.stdout.trim().split("\n").at(-1);
 }
 
 /** Runs a command to its end and resolves with its exit code. Ctrl-C reaches it by itself; this process outlives it. */

@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       # Development dependencies count too, because some of them are bundled into the packages.
       - run: node tools/pnpm.mjs audit --audit-level moderate
       - run: node tools/pnpm.mjs --dir tools/site audit --audit-level moderate

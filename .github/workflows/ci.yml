@@ -15,9 +15,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [24]
-        include:
-          - { os: ubuntu-latest, node: 22 }
     runs-on: ${{ matrix.os }}
     # When macOS or Windows passes, let it count here, and add it to docs/guides/install.md.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
@@ -27,7 +24,7 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           check-latest: true
       - run: node tools/pnpm.mjs verify
 
@@ -38,7 +35,7 @@ jobs:
     runs-on: ubuntu-latest
     # .ci/run installs Debian's servers as root, and tests create network namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     timeout-minutes: 45
     steps:

@@ -13,7 +13,7 @@ permissions:
 jobs:
   parts:
     runs-on: ubuntu-latest
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 5
     outputs:
       names: ${{ steps.list.outputs.names }}
@@ -32,7 +32,7 @@ jobs:
     runs-on: ubuntu-latest
     # .ci/run installs Debian's programs as root, and tests create network namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     # Half an hour for the part, and the rest for its installs.
     timeout-minutes: 50

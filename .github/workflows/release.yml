@@ -28,7 +28,7 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
           registry-url: https://registry.npmjs.org
       - name: The tag is the version of the packages

@@ -38,7 +38,7 @@ export default defineConfig([
     ...withWs,
     entry: ["src/index.ts"],
     format: ["esm", "cjs"],
-    target: "node20",
+    target: "node26",
     removeNodeProtocol: false,
     clean: ["!browser.js", "!internal.*", "!*.d.*"],
   },
@@ -47,7 +47,7 @@ export default defineConfig([
     entry: ["src/internal.ts", "src/internal.node.ts"],
     splitting: false,
     format: ["esm", "cjs"],
-    target: "node20",
+    target: "node26",
   },
   {
     ...bundle,

@@ -1,5 +1,5 @@
 import type { Instance } from "@dister/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "../src/model/address.ts";
 import { clusterTimeline, instanceEvents } from "../src/model/events.ts";
@@ -13,8 +13,8 @@ import { displayText } from "../src/model/value.ts";
 
 const instance = (id: string, state = "passing") => ({ id, state, inUse: true }) as Instance;
 
-test("an address preserves any key", { tags: "slow" }, () => {
-  fc.assert(
+test("an address preserves any key", { tags: "slow" }, async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: "binary", minLength: 1 }),
       (key) => parseAddress(hrefOf("keys", { key })).query["key"] === key,

@@ -76,7 +76,7 @@ export async function* overwrite(options: OverwriteOptions): AsyncGenerator<Disk
   );
   try {
     await until(async () => raft.status().role === "leader");
-    for (let entry = 0; entry < entries; ) {
+    for (let entry = 0; entry < entries;) {
       const end = Math.min(entries, entry + measureEvery);
       while (entry < end) {
         const count = Math.min(WINDOW, end - entry);

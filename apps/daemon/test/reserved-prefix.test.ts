@@ -79,7 +79,7 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
   test("the list of all keys at /kv, and pages of one key, have all other keys once", async () => {
     expect(Object.keys(JSON.parse((await root.send("GET /kv")).text).data)).toEqual(OTHERS);
     const keys: string[] = [];
-    for (let after: string | null = ""; after !== null; ) {
+    for (let after: string | null = ""; after !== null;) {
       const { items, next } = await root.client.kv.page("", { limit: 1, after });
       keys.push(...items.map(({ key }) => key));
       after = next;

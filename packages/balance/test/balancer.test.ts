@@ -1,6 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
 import { isDisterError } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BALANCE_POLICIES, type BalancePolicy, type Candidate, createBalancer, WEIGHT_MAX } from "../src/index.ts";
 import { balancer, counted, nameOf, servers } from "./scenario.ts";
@@ -30,8 +30,8 @@ const slowStart = { durationMs: 100 };
 const outside = { nowMs: () => 100 };
 
 describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
-  test("a balancer chooses only eligible candidates, each once, and all of them if count permits", () => {
-    fc.assert(
+  test("a balancer chooses only eligible candidates, each once, and all of them if count permits", async () => {
+    await fc.assert(
       fc.property(anyList, fc.integer({ min: 1, max: 25 }), fc.string({ minLength: 1 }), (list, count, key) => {
         const chooser = balancer({ policy, slowStart }, list, outside);
         const may = list.filter(isEligible);
@@ -49,8 +49,8 @@ describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
     );
   });
 
-  test("pick, pickMany, and explain return the same choice for the same random numbers", () => {
-    fc.assert(
+  test("pick, pickMany, and explain return the same choice for the same random numbers", async () => {
+    await fc.assert(
       fc.property(anyList, fc.integer(), (list, seed) => {
         const ways = [1, 2, 3].map(() => balancer({ policy, slowStart }, list, { ...outside, seed }));
         for (let nth = 0; nth < 20; nth++) {
@@ -279,8 +279,8 @@ describe("slow start", () => {
     expect(asked).toBe(0);
   });
 
-  test("slow start never excludes a candidate and never reduces its weight over time", () => {
-    fc.assert(
+  test("slow start never excludes a candidate and never reduces its weight over time", async () => {
+    await fc.assert(
       fc.property(
         fc.double({ min: -1e9, max: 1e9, noNaN: true }),
         fc.array(fc.double({ min: -1e9, max: 1e9, noNaN: true }), { minLength: 2, maxLength: 8 }),

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { BALANCE_POLICIES } from "../src/index.ts";
 import { BoundedHash } from "../src/policies/bounded-hash.ts";
@@ -27,8 +27,8 @@ function changed(chooser: ReturnType<typeof balancer>, changes: readonly (Server
 }
 
 describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
-  test("set and delete lead to the same balancer as a list", () => {
-    fc.assert(
+  test("set and delete lead to the same balancer as a list", async () => {
+    await fc.assert(
       fc.property(anyChanges, (changes) => {
         const one = balancer({ policy }, []);
         const other = balancer({ policy }, changed(one, changes));
@@ -62,8 +62,8 @@ describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
   });
 });
 
-test("round-robin keeps its shares after any changes, over thousands of cycles", () => {
-  fc.assert(
+test("round-robin keeps its shares after any changes, over thousands of cycles", async () => {
+  await fc.assert(
     fc.property(anyChanges, (changes) => {
       const chooser = balancer({ policy: "round-robin" }, []);
       const list = changed(chooser, changes, () => void chooser.pick()).filter((one) => one.alive && one.weight > 0);

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { rankByKey } from "../src/index.ts";
 import { balancer, nameOf, type Server, servers } from "./scenario.ts";
@@ -95,8 +95,8 @@ describe("bounded load", () => {
     return loads;
   }
 
-  test("a load bound limits every candidate at every pick and always leaves room", () => {
-    fc.assert(
+  test("a load bound limits every candidate at every pick and always leaves room", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 10 }),
         fc.array(fc.constantFrom("hot", "hot", "hot", "a", "b", "c", "d"), { maxLength: 150 }),

@@ -1,6 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
 import { LIMITS } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Balancer, WEIGHT_MAX } from "../src/index.ts";
 import { balancer } from "./scenario.ts";
@@ -32,8 +32,8 @@ describe("round robin over an unchanged list", () => {
     expect(picks(robinOf(named({ a: 5, b: 1, c: 1 })), 7).join("")).toBe("aaabaac");
   });
 
-  test("round-robin chooses each candidate exactly as often as its weight in each cycle", () => {
-    fc.assert(
+  test("round-robin chooses each candidate exactly as often as its weight in each cycle", async () => {
+    await fc.assert(
       fc.property(anyWeights, (weights) => {
         const robin = robinOf(withNames(weights));
         const total = weights.reduce((sum, weight) => sum + weight, 0);
@@ -44,8 +44,8 @@ describe("round robin over an unchanged list", () => {
     );
   });
 
-  test("round-robin with equal weights chooses all candidates before it repeats one", () => {
-    fc.assert(
+  test("round-robin with equal weights chooses all candidates before it repeats one", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 20 }), fc.integer({ min: 1, max: WEIGHT_MAX }), (size, weight) => {
         const robin = robinOf(withNames(Array(size).fill(weight)));
         for (let run = 0; run < 3; run++) expect(new Set(picks(robin, size)).size).toBe(size);
@@ -110,10 +110,10 @@ describe("round robin over a changing list", () => {
     expect(countsOf(picks(robin, 100))).toEqual({ a: 50, b: 50 });
   });
 
-  test("round-robin reaches every candidate within five cycles after any history", () => {
+  test("round-robin reaches every candidate within five cycles after any history", async () => {
     const anyList = fc.dictionary(fc.constantFrom("a", "b", "c", "d", "e"), fc.integer({ min: 0, max: WEIGHT_MAX }));
     const history = fc.array(fc.tuple(anyList, fc.integer({ min: 0, max: 50 })), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(history, anyWeights, (steps, weights) => {
         const robin = robinOf([]);
         for (const [list, count] of steps) {

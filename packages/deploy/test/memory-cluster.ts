@@ -224,7 +224,7 @@ export class MemoryCluster {
   }
 
   async *#watch(link: Link, read: () => KvRecord[], signal: AbortSignal) {
-    for (let last: KvRecord[] | undefined; ; ) {
+    for (let last: KvRecord[] | undefined; ;) {
       // A write replaces the object of its record.
       const differs = (now: KvRecord[]) => now.length !== last?.length || now.some((one, at) => one !== last![at]);
       await this.#until(() => signal.aborted || (this.#isUp(link) && differs(read())));

@@ -16,8 +16,7 @@ type Meaning =
 
 /** The meaning of a name. Outside the domains, `hex` is the address of a reverse lookup, and undefined for any other name. */
 export type ZoneName =
-  | (Meaning & { readonly domain: string })
-  | { readonly type: "outside"; readonly hex: string | undefined };
+  (Meaning & { readonly domain: string }) | { readonly type: "outside"; readonly hex: string | undefined };
 
 /** Returns the longest of the domains that contains a name. */
 export function domainOf(name: string, domains: readonly string[]): string | undefined {

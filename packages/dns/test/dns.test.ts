@@ -17,7 +17,7 @@ import {
 } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
 import packet, { type Answer, type Packet } from "dns-packet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { type DnsBackend, type DnsCatalog, type DnsComponents, type DnsOptions, DnsServer } from "../src/index.ts";
 
@@ -260,7 +260,7 @@ test("beyond its rate, an address gets empty truncated replies for the rest of t
     socket.send(LARGE, port, "127.0.0.1");
     return (await once(socket, "message"))[0];
   };
-  for (let bytes = 0; bytes < LIMITS.dnsBytesPerSecondMax; ) bytes += (await exchange()).length;
+  for (let bytes = 0; bytes < LIMITS.dnsBytesPerSecondMax;) bytes += (await exchange()).length;
   const reply = await exchange();
   expect(reply).toHaveLength(LARGE.length);
   expect(packet.decode(reply)).toMatchObject({ flag_tc: true, answers: [] });

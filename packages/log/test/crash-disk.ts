@@ -286,7 +286,7 @@ class CrashFile {
 
   read(target: Uint8Array, position: number): number {
     const end = Math.min(position + target.length, this.size);
-    for (let from = position; from < end; ) {
+    for (let from = position; from < end;) {
       const at = Math.floor(from / SECTOR_BYTES);
       const within = from - at * SECTOR_BYTES;
       const count = Math.min(SECTOR_BYTES - within, end - from);
@@ -299,7 +299,7 @@ class CrashFile {
 
   write(bytes: Uint8Array, position: number): void {
     const end = position + bytes.length;
-    for (let from = position; from < end; ) {
+    for (let from = position; from < end;) {
       const at = Math.floor(from / SECTOR_BYTES);
       const within = from - at * SECTOR_BYTES;
       const count = Math.min(SECTOR_BYTES - within, end - from);

@@ -1,7 +1,7 @@
 import { MemoryLogStore } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
 import { LIMITS, type LogEntry } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { viewOf } from "../src/format/item.ts";
 import { encodeRecord, RECORD_KIND } from "../src/format/record.ts";

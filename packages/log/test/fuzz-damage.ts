@@ -120,7 +120,7 @@ export function looksLikeTornBatch(
 
 /** True if some sector of a record is zero from the start of the record on. */
 function hasZeroSector(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let from = start; from < end; ) {
+  for (let from = start; from < end;) {
     const to = from - (from % SECTOR_BYTES) + SECTOR_BYTES;
     if (bytes.subarray(from, to).every((byte) => byte === 0)) return true;
     from = to;

@@ -137,7 +137,7 @@ function readAll(log: DiskLog, { entries }: History): LogEntry[] | undefined {
       isDamaged = true;
     }
   }
-  for (let from = log.firstIndex(); from <= log.lastIndex(); ) {
+  for (let from = log.firstIndex(); from <= log.lastIndex();) {
     const checked = log.verify(from, 1e6);
     isDamaged ||= checked.damaged;
     from = checked.damaged ? checked.to + 1 : checked.next;

@@ -38,7 +38,7 @@ async function finalOutcomeOf(lab: LogLab, where: string): Promise<number | stri
   if (log !== undefined) {
     try {
       log.read(1, LAST, 1e6);
-      for (let from = 1; from <= log.lastIndex(); ) {
+      for (let from = 1; from <= log.lastIndex();) {
         const found = log.verify(from, 1e6);
         if (found.damaged) break;
         from = found.next;

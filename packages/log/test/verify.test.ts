@@ -198,7 +198,7 @@ describe("verify", () => {
     await lab.with((log) => log.append({ entries: entriesOf(1, 11, 1, 100_000) }));
     const { log, watched } = await openWatched(lab);
     for (const bytesMax of [1, 50_000, 250_000]) {
-      for (let from = 1; from <= 10; ) {
+      for (let from = 1; from <= 10;) {
         const before = watched.bytesRead;
         const found = log.verify(from, bytesMax);
         // Includes the record before the first entry, and the rest of the last one.

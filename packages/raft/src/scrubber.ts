@@ -86,7 +86,7 @@ export class Scrubber {
     }
     if (durable.index < to) {
       // A read makes the log store record the damage, so that the next start checks this file.
-      for (let index = from; index <= to; ) index += this.#log.read(index, to, READ_BYTES).length;
+      for (let index = from; index <= to;) index += this.#log.read(index, to, READ_BYTES).length;
       throw new DisterError("DISTER_ERR_LOG_CORRUPT", { file: `entries ${from} to ${to}`, offset: 0, reason });
     }
     await this.#log.compact(to);

@@ -2,7 +2,7 @@ import { sampleOf, sampleSize, until } from "@dister/testing/internal";
 import { newTokenSecret, type OperationName, PREFIX_RIGHTS, RIGHTS, ROUTES, type Rule } from "@dister/types/internal";
 import { OPERATIONS } from "@dister/types/internal/api";
 import { systemRng } from "@dister/types/system";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { isOriginalUrl } from "../src/transport/original/exchange.ts";
 import { ORIGINAL_ROUTES } from "../src/transport/original/routes.ts";

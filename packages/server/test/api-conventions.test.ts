@@ -178,7 +178,7 @@ describe("lists", () => {
       const whole = (await call<Page>(operation, {})).body;
       expect(whole.items.length).toBeGreaterThan(2);
       const found: unknown[] = [];
-      for (let after: string | null | undefined; after !== null; ) {
+      for (let after: string | null | undefined; after !== null;) {
         const page: Page = (await call<Page>(operation, { limit: 2, after })).body;
         expect(page.items.length).toBeOneOf([1, 2]);
         found.push(...namesIn(page));

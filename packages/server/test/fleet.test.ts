@@ -133,7 +133,7 @@ describe("a large fleet", { tags: "slow" }, () => {
     plantClients([2_500, 0, 0]);
     const pageOf = (query: string) => read<OperationReply<"cluster.clients">>(`/api/v1/cluster/clients?${query}`);
     const names: string[] = [];
-    for (let after: string | null = ""; after !== null; ) {
+    for (let after: string | null = ""; after !== null;) {
       const page = await pageOf(`contains=certificate&after=${encodeURIComponent(after)}`);
       names.push(...page.items.map(({ name }) => name));
       after = page.next;

@@ -32,7 +32,7 @@ describe("large values", () => {
 
   it("are returned in pages limited by size, with a cursor", { tags: "slow" }, async () => {
     const pages: string[][] = [];
-    for (let after: string | null = ""; after !== null; ) {
+    for (let after: string | null = ""; after !== null;) {
       const { status, body }: Reply<Page> = await request(node, "GET", `/api/v1/keys?prefix=large/&after=${after}`);
       expect(status).toBe(200);
       for (const item of body.items) expect(item.value === value).toBe(true);

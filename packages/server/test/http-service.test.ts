@@ -346,7 +346,7 @@ describe("health checks and balancing", () => {
       nodes.every(({ state }) => state.service("quiet")!.instances.every(({ health }) => health !== "unknown")),
     );
     // Four rounds of checks within one term, because a new leader appends an entry.
-    for (let term = -1; term !== leader.node.status!.term; ) {
+    for (let term = -1; term !== leader.node.status!.term;) {
       const before = leader.node.status!;
       term = before.term;
       await new Promise((resolve) => setTimeout(resolve, 450));

@@ -29,7 +29,7 @@ export async function exchangeAll(url: string, request: readonly string[] | Buff
   const chunks: Buffer[] = [];
   // The server can reset the connection after its response.
   await new Promise<void>((resolve) => {
-    socket.on("data", (chunk) => chunks.push(chunk));
+    socket.on("data", (chunk: Buffer) => chunks.push(chunk));
     socket.on("error", () => undefined).on("close", () => resolve());
     socket.write(Buffer.isBuffer(request) ? request : request.join("\r\n"));
   });
@@ -61,7 +61,7 @@ export class RawConnection {
 
 function parse(text: string): RawResponse[] {
   const replies: RawResponse[] = [];
-  for (let rest = text; rest !== ""; ) {
+  for (let rest = text; rest !== "";) {
     const end = rest.indexOf("\r\n\r\n");
     if (end < 0) throw new Error(`not an HTTP reply: ${rest.slice(0, 200)}`);
     const [first, ...lines] = rest.slice(0, end).split("\r\n") as [string, ...string[]];

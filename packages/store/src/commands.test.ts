@@ -1,7 +1,7 @@
 import { sampleSize } from "@dister/testing/internal";
 import { type Command, LIMITS, type ServiceSpec, type StampedCommand } from "@dister/types";
 import { CHECK_STATUSES, INSTANCE_MODES, INSTANCE_STATE_FIELDS } from "@dister/types/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { txn } from "../test/history.ts";
 import { decodeCommand, encodeCommand } from "./commands.ts";
@@ -387,8 +387,8 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 const time = fc.nat({ max: 2 ** 48 - 1 });
 const stampedCommand = fc.record({ requestId: text(64), timeMs: time, wallMs: time, command });
 
-test("commands with any names are equal after encoding and decoding", () => {
-  fc.assert(
+test("commands with any names are equal after encoding and decoding", async () => {
+  await fc.assert(
     fc.property(stampedCommand, (stamped) => {
       expect(decodeCommand(encodeCommand(stamped))).toEqual(stamped);
     }),
@@ -396,8 +396,8 @@ test("commands with any names are equal after encoding and decoding", () => {
   );
 });
 
-test("decodable bytes encode to the same bytes, and all others are rejected with the code of an invalid command", () => {
-  fc.assert(
+test("decodable bytes encode to the same bytes, and all others are rejected with the code of an invalid command", async () => {
+  await fc.assert(
     fc.property(stampedCommand, fc.nat(), fc.nat(255), (stamped, place, byte) => {
       const bytes = Buffer.from(encodeCommand(stamped));
       bytes[place % bytes.length] = byte;

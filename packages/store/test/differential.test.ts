@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { sampleSize } from "@dister/testing/internal";
 import type { ChangeEvent } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
 import { open, transfer } from "./harness.ts";

@@ -1,7 +1,7 @@
 import { sampleSize, wrongCalls } from "@dister/testing/internal";
 import { type Command, type DisterError, LIMITS, type StampedCommand } from "@dister/types";
 import { CHECK_STATUSES, INSTANCE_MODES, MACHINE_MODES, PORT_FAILURES, type Rule } from "@dister/types/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Variant } from "../src/codec/composite.ts";
 import { decodeCommand, encodeCommand, stateHash } from "../src/index.ts";
@@ -175,9 +175,9 @@ function encoded(command: Command): Uint8Array | undefined {
   }
 }
 
-test.each(TYPES)("a command %s is rejected with its field, or is equal after encoding and decoding", (type) => {
+test.each(TYPES)("a command %s is rejected with its field, or is equal after encoding and decoding", async (type) => {
   const results = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(commandOf(type), (command) => {
       const payload = encoded(command);
       results.add(payload === undefined ? "rejected" : "encoded");
@@ -188,8 +188,8 @@ test.each(TYPES)("a command %s is rejected with its field, or is equal after enc
   expect([...results].sort()).toEqual(type === "digest" ? ["encoded"] : ["encoded", "rejected"]);
 });
 
-test.each(TYPES)("a command %s with a value of a wrong type is rejected, and is never converted", (type) => {
-  const samples = fc.sample(commandOf(type), { numRuns: 100, seed: 59 }).filter(encoded).slice(0, 12);
+test.each(TYPES)("a command %s with a value of a wrong type is rejected, and is never converted", async (type) => {
+  const samples = (await fc.sample(commandOf(type), { numRuns: 100, seed: 59 })).filter(encoded).slice(0, 12);
   const places = new Set<string>();
   for (const sample of samples) {
     // The generators make objects without a prototype, which `wrongCalls` would not enter.

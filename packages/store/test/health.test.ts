@@ -3,7 +3,7 @@ import { isInDoubt } from "@dister/model/services";
 import { sampleSize } from "@dister/testing/internal";
 import type { ServiceSpec } from "@dister/types";
 import { HEALTH_STATES, type Health } from "@dister/types/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type HealthEvent, TRANSITIONS } from "../src/services/health.ts";
 import { EntryMaker } from "./check.ts";

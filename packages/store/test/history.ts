@@ -8,7 +8,7 @@ import {
   type StatusChange,
   type TxnOperation,
 } from "@dister/types/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { result } from "./check.ts";
 import { commandEntry, membershipEntry, TIME_MS } from "./harness.ts";
 import { NaiveState } from "./naive-state.ts";

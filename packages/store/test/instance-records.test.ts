@@ -2,7 +2,7 @@ import { sampleSize } from "@dister/testing/internal";
 import type { ChangeEvent, Command, ServiceSpec } from "@dister/types";
 import type { Authorization, CheckStatus, InstanceConfig } from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";
 import { someNode, someService } from "./check.ts";
@@ -193,7 +193,7 @@ test("every registration that the schema accepts is stored, and is equal after a
     },
     { requiredKeys: ["name", "instances"] },
   );
-  const accepted = fc.sample(service, sampleSize(1_000)).flatMap((one): ServiceSpec[] => {
+  const accepted = (await fc.sample(service, { numRuns: sampleSize(1_000) })).flatMap((one): ServiceSpec[] => {
     const { data } = ServiceSpecSchema.safeParse(one);
     return data === undefined ? [] : [data];
   });

@@ -2,7 +2,7 @@
 import { listed, MODE_KEPT_MS } from "@dister/model/services";
 import type { Command } from "@dister/types";
 import type { InstanceMode, MachineJoinCommand } from "@dister/types/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";
 import { check, type EntryMaker, someNode } from "./check.ts";

@@ -8,7 +8,7 @@ import {
   type Resource,
   type TxnOperation,
 } from "@dister/types/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeCommand, type Store, stateHash } from "../src/index.ts";
 import { someNode, someService } from "./check.ts";

@@ -1,7 +1,7 @@
 import { sampleSize } from "@dister/testing/internal";
 import { LIMITS, NO_LOGGER } from "@dister/types";
 import Database from "better-sqlite3";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { openStore, type Store } from "../src/index.ts";
 import { EntryMaker, filling } from "./check.ts";

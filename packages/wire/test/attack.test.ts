@@ -68,7 +68,7 @@ class Bare {
   constructor(port: number) {
     this.socket = connect({ host: "127.0.0.1", port });
     const decoder = new FrameDecoder();
-    this.socket.on("data", (chunk) => this.frames.push(...decoder.push(chunk)));
+    this.socket.on("data", (chunk: Buffer) => this.frames.push(...decoder.push(chunk)));
     this.socket.on("error", () => {});
     this.socket.on("close", () => {
       this.closed = true;
@@ -107,7 +107,7 @@ function between(target: number, change: Change = same): Promise<number> {
     ] as const) {
       const decoder = new FrameDecoder();
       from.on("error", () => {}).on("close", () => to.destroy());
-      from.on("data", (chunk) => {
+      from.on("data", (chunk: Buffer) => {
         for (const frame of decoder.push(chunk)) {
           const changed = change(frame, direction);
           if (changed !== undefined) to.write(changed);

@@ -34,7 +34,7 @@ interface Raw {
 function record(socket: Socket): Raw {
   const raw: Raw = { socket, received: [], frames: [], closed: false };
   const decoder = new FrameDecoder();
-  socket.on("data", (chunk) => {
+  socket.on("data", (chunk: Buffer) => {
     raw.received.push(...chunk);
     raw.frames.push(...decoder.push(chunk));
   });
@@ -225,7 +225,7 @@ describe("the secret", () => {
     const recorded: Buffer[] = [];
     const tap = await listening((socket) => {
       const onward = connect({ host: "127.0.0.1", port: b.ports().raft });
-      socket.on("data", (chunk) => recorded.push(chunk)).pipe(onward);
+      socket.on("data", (chunk: Buffer) => recorded.push(chunk)).pipe(onward);
       onward.on("error", () => {}).pipe(socket);
       socket.on("error", () => {});
     });
@@ -245,7 +245,7 @@ describe("the secret", () => {
     const mirror = await listening((socket) => {
       const decoder = new FrameDecoder();
       socket.on("error", () => {});
-      socket.on("data", (chunk) => {
+      socket.on("data", (chunk: Buffer) => {
         for (const frame of decoder.push(chunk)) {
           kinds.push(frame.kind);
           socket.write(encodeFrame({ kind: frame.kind }, frame.body));

@@ -72,11 +72,11 @@ describe("connections with TLS", () => {
       const tap = createServer((socket) => {
         const onward = connectTcp(b.ports().raft, "127.0.0.1");
         socket
-          .on("data", (chunk) => traffic.push(chunk))
+          .on("data", (chunk: Buffer) => traffic.push(chunk))
           .on("error", () => {})
           .pipe(onward);
         onward
-          .on("data", (chunk) => traffic.push(chunk))
+          .on("data", (chunk: Buffer) => traffic.push(chunk))
           .on("error", () => {})
           .pipe(socket);
       });

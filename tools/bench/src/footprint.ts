@@ -147,7 +147,7 @@ async function measureLog(): Promise<void> {
   const peaks = logs.map(() => 0);
   for (const [at, { system, path }] of logs.entries()) {
     system.keys = 2_000;
-    for (let written = 0; written < Number(values.entries); ) {
+    for (let written = 0; written < Number(values.entries);) {
       written += (await load(system, "put", 192, 1)).count;
       peaks[at] = Math.max(peaks[at]!, diskMibOf(join(system.directoryOf(0), path)));
     }

@@ -70,7 +70,7 @@ async function cluster(): Promise<void> {
       const client = await system.connect(system.ports[(killed + 1) % 3]!);
       const ended = system.end(killed, "SIGKILL");
       let longestMs = 0;
-      for (const endMs = performance.now() + FAILOVER_MS; performance.now() < endMs; ) {
+      for (const endMs = performance.now() + FAILOVER_MS; performance.now() < endMs;) {
         longestMs = Math.max(longestMs, await timed(() => client.put("failover", "1")));
       }
       client.close();

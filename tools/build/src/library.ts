@@ -10,7 +10,7 @@ export function library(...entry: string[]): Options {
     entry,
     format: ["esm"],
     clean: true,
-    target: "node20",
+    target: "node26",
     sourcemap: true,
     esbuildPlugins: [inlinedScripts],
     esbuildOptions: (options) => {

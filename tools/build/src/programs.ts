@@ -56,7 +56,7 @@ export function programs(names: readonly Program[], sources: Sources = {}): Opti
     entry: mains,
     format: "cjs",
     outExtension: () => ({ js: ".cjs" }),
-    target: "node20.19",
+    target: "node26",
     noExternal: [/./],
     removeNodeProtocol: false,
     // V8 keeps the text of a script in memory. Names remain for stack traces.

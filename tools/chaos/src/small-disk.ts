@@ -61,7 +61,7 @@ export class SmallDisk {
     spawnSync("fallocate", ["-l", String(Math.max(bsize, (bavail - 64) * bsize)), path], { stdio: "ignore" });
     const file = openSync(path, "a");
     try {
-      for (let bytes = 1024 * 1024; bytes >= 4_096; ) {
+      for (let bytes = 1024 * 1024; bytes >= 4_096;) {
         try {
           if (writeSync(file, Buffer.alloc(bytes, 0xee)) < bytes) bytes /= 2;
         } catch (error) {

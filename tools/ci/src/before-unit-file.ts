@@ -1,7 +1,7 @@
 // Vitest runs this before each file of the unit tier.
 import { flushCompileCache } from "node:module";
 import "./only-loopback.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll } from "vitest";
 
 // A property test gets the same inputs in every run. The deep tier draws new inputs each time.

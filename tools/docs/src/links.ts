@@ -57,7 +57,7 @@ function parse(text: string): Page {
     .map(({ children }) => slugger.slug(children!.map(({ content }) => content).join("")));
   const ids = [...text.matchAll(/<a id="([^"]+)"/g)].map(([, id]) => id!);
   return {
-    links: inline.flatMap((token) => token.attrGet("href") ?? token.attrGet("src") ?? []),
+    links: inline.flatMap((token) => token.attrGet("href") ?? token.attrGet("src") ?? []).map(String),
     anchors: new Set([...headings, ...ids]),
     code: inline.filter(({ type }) => type === "code_inline").map(({ content }) => content),
   };

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   checkLinearizable,
@@ -55,7 +55,7 @@ function verdictInPieces<S, I, O>(
   return new PartitionSearch(model, timelineOf(model, history), { budget, sealStepsMax, chunks }).run().verdict;
 }
 
-function expectAgreement<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): void {
+async function expectAgreement<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): Promise<void> {
   const expected = naivelyLinearizable(model, history) ? "linearizable" : "violation";
   const plain = bare(model);
   expect({
@@ -73,29 +73,29 @@ function expectAgreement<S, I, O>(model: Model<S, I, O>, history: readonly Opera
   });
 }
 
-function agreesOnAnything<S, I, O>(subject: Subject<S, I, O>): void {
+async function agreesOnAnything<S, I, O>(subject: Subject<S, I, O>): Promise<void> {
   const property = fc.property(arbitraryHistory(subject, 6), (history) => expectAgreement(subject.model, history));
-  fc.assert(property, { numRuns: sampleSize(4_000) });
+  await fc.assert(property, { numRuns: sampleSize(4_000) });
 }
 
-function agreesOnSpoiled<S, I, O>(subject: Subject<S, I, O>, execute: (state: S, input: I) => O): void {
+async function agreesOnSpoiled<S, I, O>(subject: Subject<S, I, O>, execute: (state: S, input: I) => O): Promise<void> {
   const history = executedHistory(subject, { clients: 3, length: { maxLength: 6 } }, execute);
   const property = fc.property(history, fc.nat(5), subject.output, (good, choice, output) =>
     expectAgreement(subject.model, withOneOutput(good, choice, output)),
   );
-  fc.assert(property, { numRuns: sampleSize(2_000) });
+  await fc.assert(property, { numRuns: sampleSize(2_000) });
 }
 
-function acceptsExecuted<S, I, O>(
+async function acceptsExecuted<S, I, O>(
   subject: Subject<S, I, O>,
   { clients, maxLength }: { clients: number; maxLength: number },
   execute: (state: S, input: I) => O,
-): void {
+): Promise<void> {
   const history = executedHistory(subject, { clients, length: { maxLength, size: "max" } }, execute);
   const property = fc.property(history, (good) => {
     expect(verdictOf(subject.model, good)).toBe("linearizable");
   });
-  fc.assert(property, { numRuns: sampleSize(200) });
+  await fc.assert(property, { numRuns: sampleSize(200) });
 }
 
 describe("the search matches the definition for histories of six operations", () => {

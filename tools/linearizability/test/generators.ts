@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Model, MultiKeyInput, MultiKeyOutput, Operation, RegisterInput, RegisterOutput } from "../src/index.ts";
 
 /** One kind of history: its model and generators of inputs and outputs. */

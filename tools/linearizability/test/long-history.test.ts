@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkLinearizable, registerModel } from "../src/index.ts";
 import { bare, executedHistory, registerInput, registerOutput } from "./generators.ts";
@@ -44,7 +44,7 @@ function calm(count: number): RegisterOperation[] {
 }
 
 describe("long histories", () => {
-  test("the verdict for long histories matches that of their zones", { tags: "slow" }, () => {
+  test("the verdict for long histories matches that of their zones", { tags: "slow" }, async () => {
     const seen = { linearizable: 0, violation: 0, undecided: 0 };
     const property = fc.property(executed, fc.array(fc.nat(), { maxLength: 2 }), (raw, choices) => {
       const history = withSwappedReads(simplified(raw), choices);
@@ -52,7 +52,7 @@ describe("long histories", () => {
       seen[verdict]++;
       expect(verdict).toBe(linearizableByZones(history) ? "linearizable" : "violation");
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
     expect(Math.min(seen.linearizable, seen.violation)).toBeGreaterThan(10);
   });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   checkLinearizable,
@@ -18,7 +18,7 @@ function violationOf<S, I, O>(model: Model<S, I, O>, history: readonly Operation
 }
 
 describe("a violation", () => {
-  test("a violation is a part of the history that is not linearizable by itself, with its prefix and stuck operation", () => {
+  test("a violation is a part of the history that is not linearizable by itself, with its prefix and stuck operation", async () => {
     const subject = { model: registerModel, input: registerInput, output: registerOutput };
     const executed = executedHistory(subject, { clients: 4, length: { maxLength: 60 } }, (state) => state ?? null);
     let found = 0;
@@ -32,7 +32,7 @@ describe("a violation", () => {
       expect(operations).toEqual(expect.arrayContaining([...longestPrefix, stuck]));
       expect(longestPrefix).not.toContain(stuck);
     });
-    fc.assert(property, { numRuns: 400 });
+    await fc.assert(property, { numRuns: 400 });
     expect(found).toBeGreaterThan(40);
   });
 

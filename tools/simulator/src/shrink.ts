@@ -9,7 +9,7 @@ export async function shrink(
   stillFails: (remaining: readonly number[]) => Promise<boolean>,
 ): Promise<readonly number[]> {
   let remaining = faults;
-  for (let groupSize = Math.ceil(remaining.length / 2); groupSize >= 1 && remaining.length > 0; ) {
+  for (let groupSize = Math.ceil(remaining.length / 2); groupSize >= 1 && remaining.length > 0;) {
     const reduced = await removeGroup(remaining, groupSize, stillFails);
     if (reduced !== null) remaining = reduced;
     else if (groupSize === 1) return remaining;

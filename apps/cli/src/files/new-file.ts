@@ -43,7 +43,7 @@ export class NewFile {
   }
 
   async write(chunk: Uint8Array): Promise<void> {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const { bytesWritten } = await guard("write", this.#draft, () => this.#handle.write(chunk, at));
       at += bytesWritten;
       this.#bytes += bytesWritten;

@@ -38,7 +38,7 @@ function readerOf<T>(read: () => Promise<T> | undefined) {
   let isReading = false;
   let isOutdated = false;
   const run = async (): Promise<void> => {
-    for (isReading = true; isOutdated; ) {
+    for (isReading = true; isOutdated;) {
       isOutdated = false;
       try {
         reading.value = { data: await read() };

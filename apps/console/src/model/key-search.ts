@@ -25,7 +25,7 @@ export async function searchKeys(kv: Pick<KvClient, "page">, search: KeySearch, 
   let pages = 0;
   let chars = 0;
   for (const prefix of prefixes) {
-    for (let after: string | null = search.after; after !== null; ) {
+    for (let after: string | null = search.after; after !== null;) {
       const limit = Math.max(1, MATCHES_MAX - items.length);
       const page = await kv.page(prefix, { contains, after, limit, consistency: "local", signal });
       items.push(...page.items);

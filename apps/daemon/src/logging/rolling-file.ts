@@ -99,7 +99,7 @@ export class RollingFile implements Output {
     const bytes = Buffer.from(this.#isPartial ? `\n${lines}` : lines);
     if (this.#file === null) await this.#open();
     if (this.#bytes > 0 && this.#bytes + bytes.length > this.#options.bytesMax) await this.#roll();
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const { bytesWritten } = await this.#file!.write(bytes, done);
       done += bytesWritten;
       this.#bytes += bytesWritten;

@@ -226,7 +226,7 @@ function readTail(log: DiskLog, from: number): Tail {
 }
 
 function* entriesOf(log: DiskLog, from: number, to: number) {
-  for (let index = from; index <= to; ) {
+  for (let index = from; index <= to;) {
     const entries = log.read(index, to, LIMITS.appendBytesMax);
     yield* entries;
     index += entries.length;
@@ -281,7 +281,7 @@ async function copyFile(fileSystem: FileSystem, { from, to }: { from: string; to
   const target = fileSystem.open(to, "create");
   try {
     const buffer = new Uint8Array(COPY_BYTES);
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const count = source.readAt(buffer, at);
       if (count === 0) break;
       target.writeAt([buffer.subarray(0, count)], at);

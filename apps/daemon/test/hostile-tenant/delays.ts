@@ -15,7 +15,7 @@ export function isDelay(message: string): boolean {
 
 /** Repeats a call after a delay, but not after a refusal. */
 export async function despiteDelays<Result>(call: () => Promise<Result>): Promise<Result> {
-  for (const endMs = performance.now() + PATIENCE_MS; ; ) {
+  for (const endMs = performance.now() + PATIENCE_MS; ;) {
     try {
       return await call();
     } catch (error) {

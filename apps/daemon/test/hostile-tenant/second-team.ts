@@ -72,7 +72,7 @@ function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, Step> {
       const watch = events ?? socket.watch({ key });
       events = undefined;
       // After `compacted`, which one large write of any owner can cause between two requests, the watch has the key as its state.
-      for (let event = (await watch.next()).value; event?.type !== "put" || event.value !== round; ) {
+      for (let event = (await watch.next()).value; event?.type !== "put" || event.value !== round;) {
         event = (await watch.next()).value;
       }
       events = watch;

@@ -1,5 +1,5 @@
 import { SeededRng } from "@dister/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { BalancedInstance } from "./balanced-instance.ts";
 import { ServiceBalancer } from "./service-balancer.ts";
@@ -29,9 +29,9 @@ function firstOf(instances: readonly BalancedInstance[]): ServiceBalancer<Balanc
   return balancer;
 }
 
-test("after any changes, the policy first chooses a passing instance, else a last resort", () => {
+test("after any changes, the policy first chooses a passing instance, else a last resort", async () => {
   const change = fc.tuple(fc.nat(2), fc.constantFrom(...(Object.keys(STATES) as State[])));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 20 }), (changes) => {
       const states: State[] = ["passing", "passing", "passing"];
       const instances = states.map((state, at) => instanceOf(at, state));

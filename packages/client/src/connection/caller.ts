@@ -280,7 +280,7 @@ export class Caller {
     let maybeApplied = false;
     let earlier: DisterError | undefined;
     try {
-      for (let elapsedMs = 0; ; ) {
+      for (let elapsedMs = 0; ;) {
         const wait = Math.max(0, Math.ceil((waitMs ?? 0) - elapsedMs));
         const limitMs = Math.min(wait + shareMs, (waitMs ?? 0) + timeoutMs - elapsedMs);
         const sent = waitMs === undefined ? call : { ...call, query: { ...call.query, waitMs: wait } };

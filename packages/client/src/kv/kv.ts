@@ -191,7 +191,7 @@ export class Kv implements KvClient {
 
   async *list(prefix = "", options: ReadOptions = {}): AsyncGenerator<KvRecord, void> {
     assertOptions(options, READ_OPTIONS);
-    for (let after: string | null = ""; after !== null; ) {
+    for (let after: string | null = ""; after !== null;) {
       const page: Page = await this.page(prefix, { ...options, after });
       yield* page.items;
       after = page.next;

@@ -222,7 +222,7 @@ export class LeasedRegistration implements Registration {
     server?.once("close", leave);
     const endListening = this.#listenForSignals(server);
     try {
-      for (let failures = 0; !signal.aborted; ) {
+      for (let failures = 0; !signal.aborted;) {
         let pauseMs = this.#ttlMs;
         try {
           await this.#reconcile(signal);

@@ -132,7 +132,7 @@ class RoutedRequest {
     const url = `${request.protocol}//${request.host}${request.path}`;
     const key = keyOf?.(new URL(url), new Headers({ ...request.getHeaders() } as Record<string, string>));
     const tried = new Set<string>();
-    for (let instance = table.pick(selection, key); ; ) {
+    for (let instance = table.pick(selection, key); ;) {
       try {
         return await table.track(instance.id, this.#send(table, instance));
       } catch (error) {

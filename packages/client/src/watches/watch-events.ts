@@ -13,10 +13,7 @@ export type WatchedName =
 
 /** What a watch follows: exactly one of `key`, `prefix`, `lock`, `locks`, `service`, `services`, and `members`. */
 export type Watched =
-  | WatchedName
-  | { readonly service: string }
-  | { readonly services: true }
-  | { readonly members: true };
+  WatchedName | { readonly service: string } | { readonly services: true } | { readonly members: true };
 
 /**
  * An event from a watch of `Target`, by default of any target. `logId` is the log id of the change.

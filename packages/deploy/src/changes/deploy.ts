@@ -209,7 +209,7 @@ async function makeVersion(client: DeployClient, request: Request, options: Depl
   if (options.force && options.verify !== undefined)
     throw refused("--force stores the version untried, so --verify would not run. Leave out one of the two");
   await firstRead(context);
-  for (let awaitedJob: string | undefined; ; ) {
+  for (let awaitedJob: string | undefined; ;) {
     const stored = await readSettled(context, options);
     assertAgreement(stored);
     const planned = await planChange(context, { stored, request }, options);

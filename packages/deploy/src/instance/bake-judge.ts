@@ -117,7 +117,7 @@ export class BakeJudge {
 
   async #persist(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#parts;
-    for (let last = ""; !signal.aborted; ) {
+    for (let last = ""; !signal.aborted;) {
       const problem = await this.#judgeUnderLock(signal).catch((error: Error) => error.message);
       if (problem !== undefined && problem !== last && !signal.aborted) log(`cannot judge the bake: ${problem}`);
       last = problem ?? last;

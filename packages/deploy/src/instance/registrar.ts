@@ -64,8 +64,7 @@ export interface RegistrarParts extends ClusterParts {
  * - `moving`: the instance has left its old address, and is not yet registered at the new address.
  */
 type RegistrarState =
-  | { readonly name: "new" | "moving" }
-  | { readonly name: "registered"; readonly registration: Registration };
+  { readonly name: "new" | "moving" } | { readonly name: "registered"; readonly registration: Registration };
 
 /** How long a drain waits for callers, and how long for a cluster that does not answer. */
 const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };

@@ -169,7 +169,7 @@ export class RolloutDriver {
   async #drive(): Promise<Rollout> {
     const context = this.#context;
     const { clock } = context;
-    for (let lastWallMs = clock.wallMs(); ; ) {
+    for (let lastWallMs = clock.wallMs(); ;) {
       const startMs = clock.nowMs();
       const application = await context.persist((call) => readApplication(context.client, context.service, call));
       // Nobody expects a deploy to go on when a laptop wakes up hours later. Only the wall clock counts that time.

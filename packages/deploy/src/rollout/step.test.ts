@@ -17,7 +17,7 @@ function scenario(instances: RunningInstance[], settings: object = {}) {
   let state = startState(rulesFor({ version }, { hasVerification: false }, instances), 0);
   let nowMs = 0;
   const play = (seconds: number, change = (_name: string): Partial<TrialReport> => ({}), gapMs = 250) => {
-    for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs && state.outcome === undefined; ) {
+    for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs && state.outcome === undefined;) {
       nowMs += gapMs;
       const reporting = instances.map((one) => {
         const asked = state.chosen.find(({ startId }) => startId === one.report!.startId)?.step;

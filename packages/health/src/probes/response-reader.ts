@@ -40,7 +40,7 @@ export class ResponseReader {
   }
 
   read(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length && !this.isOver; ) {
+    for (let at = 0; at < bytes.length && !this.isOver;) {
       at = this.#part === "body" || this.#part === "chunk" ? this.#readData(bytes, at) : this.#readLine(bytes, at);
     }
   }

@@ -1,5 +1,5 @@
 import { isDisterError, STATUS } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RiseFall } from "./rise-fall.ts";
 
@@ -24,10 +24,10 @@ test("a contrary result resets the counter", () => {
   expect(run(riseFall, "-+-+-")).toEqual([dead, undefined, undefined, undefined, undefined]);
 });
 
-test("for any results, the last sufficiently long series decides the status", () => {
+test("for any results, the last sufficiently long series decides the status", async () => {
   const anyCount = fc.integer({ min: 1, max: 5 });
   const anyResults = fc.array(fc.constantFrom("+", "-"), { maxLength: 60 }).map((results) => results.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(anyCount, anyCount, anyResults, fc.constantFrom(alive, dead), (rise, fall, results, initial) => {
       const riseFall = new RiseFall({ rise, fall, initial });
       run(riseFall, results);

@@ -173,7 +173,7 @@ function hasLostSector(window: RecordWindow, offset: number, length: number): bo
   const end = offset + length;
   const reached = end + ((SECTOR_BYTES - (end % SECTOR_BYTES)) % SECTOR_BYTES) - offset;
   const at = window.reach(offset, reached);
-  for (let from = 0; from < length; ) {
+  for (let from = 0; from < length;) {
     const to = from + SECTOR_BYTES - ((offset + from) % SECTOR_BYTES);
     if (isZero(window.bytes, at + from, at + to)) return true;
     from = to;

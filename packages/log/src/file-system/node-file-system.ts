@@ -164,7 +164,7 @@ class NodeFileHandle implements FileHandle {
   async write(parts: readonly FilePart[]): Promise<void> {
     const writes = parts.map(([position, bytes]) =>
       this.inBackground("write", async (descriptor) => {
-        for (let done = 0; done < bytes.length; ) {
+        for (let done = 0; done < bytes.length;) {
           done += (await writeAsync(descriptor, bytes, done, bytes.length - done, position + done)).bytesWritten;
         }
       }),

@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ITEM_BYTES, ITEM_LENGTH_MAX, ITEM_R_MAX, ITEM_START_MAX, type Item, packItem, unpackItem } from "./item.ts";
 
@@ -49,13 +49,13 @@ describe("index item", () => {
     expect(itemOf("00000000000000000000")).toBeUndefined();
   });
 
-  test("packing and unpacking match the reference implementation", () => {
+  test("packing and unpacking match the reference implementation", async () => {
     const field = (max: number): fc.Arbitrary<number> =>
       fc.oneof(
         fc.constantFrom(0, 1, max - 1, max),
         fc.maxSafeInteger().map((n) => Math.abs(n) % (max + 1)),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(field(ITEM_R_MAX), field(ITEM_START_MAX), field(ITEM_LENGTH_MAX), (r, start, length) => {
         const item = { r, start, length };
         expect(hexOf(item)).toBe(naiveHex(item));

@@ -125,7 +125,7 @@ export class DiskLog implements LogStore {
     const found: StoredEntry[] = [];
     const last = Math.min(to, this.#lastIndex);
     let bytes = 0;
-    for (let index = from; index <= last && (found.length === 0 || bytes <= bytesMax); ) {
+    for (let index = from; index <= last && (found.length === 0 || bytes <= bytesMax);) {
       for (const entry of this.#readSome(index, last, bytesMax - bytes)) {
         bytes += entry.payload.length;
         if (found.length > 0 && bytes > bytesMax) return found;

@@ -46,7 +46,7 @@ function tryToRead(
   const entries: LogEntry[] = [];
   let bytes = 0;
   let previous: { end: number; crc: number } | undefined;
-  for (let index = from; index <= to; ) {
+  for (let index = from; index <= to;) {
     const count = Math.min(ITEMS_AT_ONCE, to - index + 1);
     const items = itemsOf(handle, file, { index, count }, rebuilt);
     const window = new RecordWindow(handle, windowBytes(items, bytesMax - bytes));

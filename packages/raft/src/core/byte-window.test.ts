@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ByteWindow } from "./byte-window.ts";
 
@@ -23,8 +23,8 @@ describe("ByteWindow", () => {
     expect(window.total).toBe(0);
   });
 
-  it("R12: the window equals the sum over a list, also with thousands of entries", () => {
-    fc.assert(
+  it("R12: the window equals the sum over a list, also with thousands of entries", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(9), fc.nat(3)), { minLength: 3_000, maxLength: 4_000 }), (steps) => {
         const window = new ByteWindow();
         let total = 0;

@@ -76,7 +76,7 @@ export class RaftCore {
   /** Records the membership entries that follow the applied index. They are in effect even if they are not committed. */
   #findMemberships(applied: number): void {
     const { log } = this.#s;
-    for (let from = Math.max(applied + 1, log.firstIndex); from <= log.lastIndex; ) {
+    for (let from = Math.max(applied + 1, log.firstIndex); from <= log.lastIndex;) {
       const entries = log.slice(from, log.lastIndex, this.#s.options.appendBytesMax);
       for (const entry of entries) recordMembership(this.#s, entry);
       from += entries.length;

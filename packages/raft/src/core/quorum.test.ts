@@ -1,5 +1,5 @@
 import { sampleSize } from "@dister/testing/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { quorumSize, reachedByMajority, voteResult } from "./quorum.ts";
 
@@ -50,8 +50,8 @@ describe("quorum", () => {
     expect(reachedByMajority(ids(matches.length), (voter) => matches[Number(voter.slice(1))]!)).toBe(expected);
   });
 
-  it("R4: the committed index equals the definition", () => {
-    fc.assert(
+  it("R4: the committed index equals the definition", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { maxLength: 9 }), (matches) => {
         const match = (voter: string): number => matches[Number(voter.slice(1))]!;
         const voters = ids(matches.length);
@@ -61,9 +61,9 @@ describe("quorum", () => {
     );
   });
 
-  it("E1: the result of an election equals the definition, also with votes of non-voters", () => {
+  it("E1: the result of an election equals the definition, also with votes of non-voters", async () => {
     const vote = fc.constantFrom(true, false, undefined);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.array(vote, { maxLength: 12 }), (size, given) => {
         const votes = new Map<string, boolean>();
         given.forEach((granted, i) => {

@@ -1,7 +1,7 @@
 import { MemoryLogStore } from "@dister/testing";
 import { sampleSize } from "@dister/testing/internal";
 import { ENTRY_KIND, type LogEntry } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RaftLog } from "./raft-log.ts";
 
@@ -156,13 +156,13 @@ describe("RaftLog", () => {
     expect(other.log.durableIndex).toBe(9);
   });
 
-  it("R9: after random appends, replacements, and writes, only durable entries count (compared with a naive log)", () => {
+  it("R9: after random appends, replacements, and writes, only durable entries count (compared with a naive log)", async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant("append" as const), back: fc.nat(3), count: fc.integer({ min: 1, max: 3 }) }),
       fc.record({ kind: fc.constant("write" as const) }),
       fc.record({ kind: fc.constant("stored" as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const bench = new Bench();
         // The naive log numbers all entries ever appended; an index is durable when its current entry was stored.

@@ -44,7 +44,7 @@ export function printPosition({ index, term }: LogPosition): string {
 /** Prints entries as `index:term`, and four or more of one term as `first..last:term`. */
 export function printLog(entries: readonly LogPosition[]): string {
   const parts: string[] = [];
-  for (let at = 0; at < entries.length; ) {
+  for (let at = 0; at < entries.length;) {
     const first = entries[at]!;
     let end = at;
     while (entries[end + 1]?.term === first.term) end++;

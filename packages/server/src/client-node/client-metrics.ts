@@ -1,4 +1,4 @@
-import { Counter, type Registry } from "prom-client";
+import { Counter, type Registry } from "@prometheus-io/client";
 import { gauge } from "../metrics/gauges.ts";
 
 /** The metrics that only client nodes have. docs/reference/metrics.md lists them. */

@@ -1,6 +1,6 @@
 import { ManualClock } from "@dister/testing";
 import { LIMITS } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type AccountKey, Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";
 import { CALL_BYTES, CallAccount } from "./call-account.ts";
@@ -73,9 +73,9 @@ it("a single holding can exceed the total of an otherwise empty node", () => {
   expect(() => hold("shop", 1)).toThrow();
 });
 
-it("whatever others hold, a modest caller finds room, the total holds, and nothing remains after the release", () => {
+it("whatever others hold, a modest caller finds room, the total holds, and nothing remains after the release", async () => {
   const step = fc.record({ caller: fc.constantFrom("a", "b", "c", "d"), amount: fc.integer({ min: 1, max: 60 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const { accounts, hold, budget } = scenario();
       const held = steps.map(({ caller, amount }) => {

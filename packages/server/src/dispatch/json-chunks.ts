@@ -124,7 +124,7 @@ function* objectFragments(entries: Iterable<readonly [string, unknown]>): Genera
 
 function* stringFragments(text: string): Generator<string, void> {
   yield '"';
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     // Keeps surrogate pairs together, because single surrogates would be escaped.
     const isCut = /[\uD800-\uDBFF]/.test(text.charAt(from + SMALL_CHARS - 1));
     const to = from + SMALL_CHARS - (isCut ? 1 : 0);

@@ -25,7 +25,7 @@ export function encodeBatch(payloads: readonly Uint8Array[]): Uint8Array {
 export function decodeBatch(received: Uint8Array): Buffer[] {
   const body = Buffer.from(received);
   const payloads: Buffer[] = [];
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const end = at + LENGTH_BYTES <= body.length ? at + LENGTH_BYTES + body.readUInt32BE(at) : Number.POSITIVE_INFINITY;
     if (end > body.length) throw new DisterError("DISTER_ERR_MESSAGE", { reason: "a forwarded write is incomplete" });
     payloads.push(body.subarray(at + LENGTH_BYTES, end));

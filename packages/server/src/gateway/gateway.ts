@@ -216,7 +216,7 @@ export class Gateway {
       return this.#retry(writes, new DisterError("DISTER_ERR_NO_LEADER"));
     }
     // Group the writes by deadline, so that a retry whose time is nearly over does not cut short the attempt of new writes.
-    for (let rest = writes; rest.length > 0; ) {
+    for (let rest = writes; rest.length > 0;) {
       const { deadlineMs } = rest[0]!;
       const isNear = (write: OpenWrite): boolean =>
         write.deadlineMs >= deadlineMs - SHARED_DEADLINE_MS && write.deadlineMs <= deadlineMs + SHARED_DEADLINE_MS;

@@ -1,7 +1,7 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
 import type { NodeProblem } from "@dister/types";
 import { type AccountUse, type OwnerUsage, RESOURCE_NAMES, type VoterCounts } from "@dister/types/internal";
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "@prometheus-io/client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
 /** Source of the values that are read at each scrape. */

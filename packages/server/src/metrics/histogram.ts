@@ -37,7 +37,7 @@ export class Series {
   }
 }
 
-/** A cheap histogram for the write path. The histogram of prom-client validates and hashes its labels in every observation. */
+/** A cheap histogram for the write path. The histogram of the library validates and hashes its labels in every observation. */
 export class Histogram {
   readonly definition: Definition;
   readonly #series = new Map<string, Series>();

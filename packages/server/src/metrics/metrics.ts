@@ -1,7 +1,7 @@
 import { createHistogram } from "node:perf_hooks";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft/internal";
 import type { Scheduler, Service } from "@dister/types";
-import { Counter, Gauge, Registry } from "prom-client";
+import { Counter, Gauge, Registry } from "@prometheus-io/client";
 import {
   accountMetrics,
   hostGauges,

@@ -1,5 +1,5 @@
 import { LIMITS, type Service } from "@dister/types";
-import { Registry } from "prom-client";
+import { Registry } from "@prometheus-io/client";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { type CheckStats, checkMetrics, latencyGauges, serviceGauges } from "./service-gauges.ts";

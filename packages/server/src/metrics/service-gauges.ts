@@ -1,7 +1,7 @@
 import { stateOf } from "@dister/model/services";
 import { LIMITS, type Service } from "@dister/types";
 import type { InstanceState } from "@dister/types/internal";
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "@prometheus-io/client";
 import { gauge } from "./gauges.ts";
 
 /** Statistics of the checks that a member runs. */

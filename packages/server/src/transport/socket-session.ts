@@ -152,7 +152,7 @@ export class SocketSession {
   *#messages(): Generator<string, void> {
     const hasLines = this.#socket.protocol === SOCKET_PROTOCOL;
     for (const frame of this.#frames) {
-      for (let from = 0; from <= frame.length && !this.#isEnded; ) {
+      for (let from = 0; from <= frame.length && !this.#isEnded;) {
         const end = hasLines ? frame.indexOf("\n", from) : -1;
         const text = frame.slice(from, end < 0 ? undefined : end);
         from += text.length + 1;

@@ -1,5 +1,5 @@
 import { LIMITS, logIdOf } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { startIndex } from "./renumber.ts";
 
@@ -7,13 +7,13 @@ const NOW_MS = Date.UTC(2027, 0, 1);
 const DAY_MS = 86_400_000;
 const OLD = { index: 500, dataMs: NOW_MS - DAY_MS, nowMs: NOW_MS };
 
-test("a cluster from any backup of any earlier cluster starts above all of them", () => {
+test("a cluster from any backup of any earlier cluster starts above all of them", async () => {
   const cluster = fc.record({
     lifeMs: fc.integer({ min: 1, max: 400 * DAY_MS }),
     entriesPerSecond: fc.integer({ min: 0, max: 999 }),
     nextBackup: fc.nat(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(cluster, { maxLength: 8 }), (clusters) => {
       const backups: { index: number; dataMs: number }[] = [];
       let index = 0;

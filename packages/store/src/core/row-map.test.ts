@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RowMap } from "./row-map.ts";
 
 /** Keys with their new rows; null deletes. */
 const writes = fc.array(fc.tuple(fc.nat(5), fc.option(fc.nat(), { freq: 2 })));
 
-test("the changes of a row map lead to its rows at the time of the call, and delete only saved rows", () => {
-  fc.assert(
+test("the changes of a row map lead to its rows at the time of the call, and delete only saved rows", async () => {
+  await fc.assert(
     fc.property(fc.array(writes), (rounds) => {
       const map = new RowMap<number, number>();
       const model = new Map<number, number>();

@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SortedMap } from "./sorted-map.ts";
 
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-test("a sorted map equals a sorted list of entries after any changes", () => {
+test("a sorted map equals a sorted list of entries after any changes", async () => {
   const name = fc.string({ unit: fc.constantFrom("a", "b", "/", "é", "\uFFFF", "\u{10000}"), maxLength: 3 });
   const change = fc.record({ name, value: fc.option(fc.nat(), { freq: 4 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 200, size: "max" }), (changes) => {
       const map = new SortedMap<{ name: string; value: number }>();
       const model = new Map<string, number>();

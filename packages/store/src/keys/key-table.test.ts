@@ -1,6 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
 import { type KvRecord, LIMITS } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MEMORY_PATH, openForWriting } from "../sqlite/database.ts";
 import { rowReader } from "../sqlite/row-reader.ts";
@@ -56,8 +56,8 @@ function change(table: KeyTable, model: Map<string, KvRecord>, list: Changes): K
   return [...model.values()].sort((a, b) => byBytes(a.key, b.key));
 }
 
-test("a key table equals a sorted list of records after any changes", () => {
-  fc.assert(
+test("a key table equals a sorted list of records after any changes", async () => {
+  await fc.assert(
     fc.property(changes, name, name, (list, prefix, after) => {
       const table = new KeyTable();
       const sorted = change(table, new Map(), list);
@@ -69,8 +69,8 @@ test("a key table equals a sorted list of records after any changes", () => {
   );
 });
 
-test("a checkpoint saves the keys of its start, whatever changes before its rows are read or written", () => {
-  fc.assert(
+test("a checkpoint saves the keys of its start, whatever changes before its rows are read or written", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(changes, changes, fc.boolean()), { minLength: 3, maxLength: 3 }), (rounds) => {
       const db = openForWriting(MEMORY_PATH);
       db.exec(schemaSql([KEY_TABLE]));
@@ -132,8 +132,8 @@ test("new keys after a key that is written again and again do not get a block ea
   expect(table.blocks.length).toBeLessThan(40);
 });
 
-test("frozen blocks depend neither on the order of the writes nor on later ones", () => {
-  fc.assert(
+test("frozen blocks depend neither on the order of the writes nor on later ones", async () => {
+  await fc.assert(
     fc.property(changes, changes, (before, after) => {
       const table = new KeyTable();
       const inOrder = new KeyTable();

@@ -121,7 +121,7 @@ export class ChunkFile implements ChunkList {
 
   async #write(bytes: Uint8Array, position: number): Promise<void> {
     const writing = guarded("write", this.#path, async () => {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         at += (await this.#handle.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
       }
     });

@@ -33,7 +33,7 @@ export class ChunkCutter {
   }
 
   add(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const part = bytes.subarray(at, at + this.#chunk.length - this.#length);
       this.#chunk.set(part, this.#length);
       this.#length += part.length;

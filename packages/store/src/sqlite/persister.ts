@@ -70,8 +70,7 @@ export type PersistRequest = RowChange[] | "commit" | "verify" | "close";
 
 /** Reply of the worker thread. */
 export type PersistReply =
-  | { readonly result: Committed | undefined }
-  | { readonly code: string; readonly message: string };
+  { readonly result: Committed | undefined } | { readonly code: string; readonly message: string };
 
 export interface PersistOptions {
   readonly path: string;

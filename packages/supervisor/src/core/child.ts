@@ -203,7 +203,7 @@ export class Child implements ProcessView {
     const { clock } = this.#parts;
     const timing = this.#timing;
     const { signal } = this.#retired;
-    for (let lastMs = clock.nowMs(); !signal.aborted; ) {
+    for (let lastMs = clock.nowMs(); !signal.aborted;) {
       const startMs = clock.nowMs();
       const result = await this.#check(process, signal);
       if (signal.aborted) return;

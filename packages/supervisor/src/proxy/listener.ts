@@ -126,7 +126,7 @@ export class Listener {
     const endMs = performance.now() + QUIET_WAIT_MS_MAX;
     // Skip the rest of the current turn, which may not poll for connections any more.
     await setImmediate();
-    for (let isQuiet = false; !isQuiet && performance.now() < endMs; ) {
+    for (let isQuiet = false; !isQuiet && performance.now() < endMs;) {
       const [countBefore, startMs] = [this.#acceptCount, performance.now()];
       await setImmediate();
       isQuiet = this.#acceptCount === countBefore && performance.now() - startMs < QUIET_TURN_MS_MAX;

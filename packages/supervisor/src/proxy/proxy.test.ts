@@ -103,7 +103,7 @@ test.each(["http", "tcp"] as const)(
     const { socket } = call(get("/large", "Connection: close\r\n"));
     socket.removeAllListeners("data").pause();
     // Without backpressure, the program would write more during each of these requests.
-    for (let before = -1; writtenCount > before || before === 0; ) {
+    for (let before = -1; writtenCount > before || before === 0;) {
       before = writtenCount;
       for (let count = 0; count < 5; count++) await call(get()).gets("200 OK");
     }

@@ -40,7 +40,7 @@ export function pathProblem(path: string, trust: PathTrust = {}): string | undef
   // The path is not normalized, because `..` after a link leads to the parent of its target.
   const names = namesIn(path.startsWith("/") ? path : `${process.cwd()}/${path}`);
   let directory = "/";
-  for (let linkCount = 0; names.length > 0 && linkCount <= LINKS_MAX; ) {
+  for (let linkCount = 0; names.length > 0 && linkCount <= LINKS_MAX;) {
     const entry = join(directory, names.shift()!);
     const stats = mustExist ? lstatSync(entry) : statsOf(entry);
     if (stats === undefined) return undefined;

@@ -5,8 +5,7 @@ import * as z from "zod";
 
 type Schema = z.core.$ZodType;
 type Parsed<S extends Schema> =
-  | { readonly data: z.output<S>; readonly issue?: undefined }
-  | { readonly issue: z.core.$ZodIssue };
+  { readonly data: z.output<S>; readonly issue?: undefined } | { readonly issue: z.core.$ZodIssue };
 
 const PREPARED = new WeakSet<Schema>();
 

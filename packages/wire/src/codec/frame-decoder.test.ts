@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import { hasProc, sampleSize } from "@dister/testing/internal";
 import { type DisterError, isDisterError, LIMITS } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeFrame, FRAME_KIND, type Frame, type FrameHead } from "./frame.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
@@ -186,9 +186,9 @@ describe("properties", () => {
     fc.record({ kind: fc.constantFrom(6, 7, 8), correlation: fc.integer({ min: 1, max: 0xffff_ffff }) }),
   ) as fc.Arbitrary<FrameHead>;
 
-  test("random frames are decoded unchanged from chunks of any size", () => {
+  test("random frames are decoded unchanged from chunks of any size", async () => {
     const frames = fc.array(fc.tuple(head, fc.uint8Array({ maxLength: 300 })), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(frames, fc.array(fc.nat(2_000), { maxLength: 8 }), (list, cuts) => {
         const bytes = Buffer.concat(list.map(([of, body]) => encodeFrame(of, body)));
         const decoder = new FrameDecoder();
@@ -205,9 +205,9 @@ describe("properties", () => {
     );
   });
 
-  test("X1: random bytes cause only frame errors, also after a valid start", () => {
+  test("X1: random bytes cause only frame errors, also after a valid start", async () => {
     const start = fc.constantFrom(hex(""), hex("44535452"), hex("4453545201"), VECTORS[1]!.bytes.subarray(0, 12));
-    fc.assert(
+    await fc.assert(
       fc.property(start, fc.uint8Array({ maxLength: 200 }), fc.uint8Array({ maxLength: 50 }), (good, one, two) => {
         const decoder = new FrameDecoder();
         try {

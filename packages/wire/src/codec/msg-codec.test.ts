@@ -1,6 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
 import { isDisterError, type Msg, type NodeInfo } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeMsg, encodeMsg } from "./msg-codec.ts";
 
@@ -91,14 +91,14 @@ test("a node info without a cluster and with empty texts is decoded unchanged", 
   expect(decodeMsg(encodeMsg({ ...MSG, info })).info).toEqual(info);
 });
 
-test("X1: random and mutated bytes cause only message errors, and accepted ones are canonical", () => {
+test("X1: random and mutated bytes cause only message errors, and accepted ones are canonical", async () => {
   const vector = hex(VECTOR);
   const mutated = fc.tuple(fc.nat(vector.length - 1), fc.nat(255)).map(([at, byte]) => {
     const bytes = Uint8Array.from(vector);
     bytes[at] = byte;
     return bytes;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 150 })), (bytes) => {
       if (reason(bytes) === "accepted") expect(show(encodeMsg(decodeMsg(bytes)))).toBe(show(bytes));
     }),

@@ -1,6 +1,6 @@
 import { sampleSize } from "@dister/testing/internal";
 import { isDisterError, LIMITS, type RaftMessage } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeRaftMessage, encodeRaftFrame, encodeRaftMessage, raftMessageBytes } from "./raft-codec.ts";
 
@@ -220,8 +220,8 @@ const message: fc.Arbitrary<RaftMessage> = fc.oneof(
 );
 
 describe("properties", () => {
-  test("every message is decoded unchanged and has the calculated size", () => {
-    fc.assert(
+  test("every message is decoded unchanged and has the calculated size", async () => {
+    await fc.assert(
       fc.property(message, (given) => {
         const bytes = encodeRaftMessage(given);
         expect(bytes.length).toBe(raftMessageBytes(given));
@@ -231,13 +231,13 @@ describe("properties", () => {
     );
   });
 
-  test("X1: random bytes and mutated messages cause only message errors, and accepted ones are canonical", () => {
+  test("X1: random bytes and mutated messages cause only message errors, and accepted ones are canonical", async () => {
     const mutated = fc.tuple(message, fc.nat(), fc.nat(255)).map(([given, at, byte]) => {
       const bytes = encodeRaftMessage(given);
       bytes[at % bytes.length] = byte;
       return Uint8Array.from(bytes);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 120 })), (bytes) => {
         if (reason(bytes) === "accepted") expect(show(encodeRaftMessage(decodeRaftMessage(bytes)))).toBe(show(bytes));
       }),

@@ -64,7 +64,7 @@ async function appliedLogId({ api }: Cluster, node: number): Promise<number> {
 
 async function recordsOf({ api }: Cluster, node: number): Promise<Map<string, string>> {
   const records = new Map<string, string>();
-  for (let after: string | null = ""; after !== null; ) {
+  for (let after: string | null = ""; after !== null;) {
     const path: string = `/api/v1/keys?consistency=local&prefix=&limit=500&after=${encodeURIComponent(after)}`;
     const { outcome, data, code } = await api.call(node, { method: "GET", path });
     if (outcome !== "ok")

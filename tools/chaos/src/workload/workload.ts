@@ -65,7 +65,7 @@ export class Client {
   /** All keys with a prefix and their values, by linearizable reads at one node. Retries until there is a reply. */
   async readAll(node: number, prefix: string): Promise<Map<string, string>> {
     const found = new Map<string, string>();
-    for (let after: string | null = ""; after !== null; ) {
+    for (let after: string | null = ""; after !== null;) {
       const page: PageData = await this.#page(
         node,
         `prefix=${encodeURIComponent(prefix)}&after=${encodeURIComponent(after)}`,

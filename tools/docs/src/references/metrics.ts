@@ -9,7 +9,7 @@ import type { Regions } from "./regions.ts";
 interface Metric {
   readonly name: string;
   readonly help: string;
-  /** prom-client declares a numeric enum, but stores text such as `gauge`. */
+  /** The library declares a numeric enum, but stores text such as `gauge`. */
   readonly type: string | number;
   readonly labelNames?: readonly string[];
 }

@@ -205,7 +205,7 @@ describe.skipIf(!isInstalled("haproxy"))("haproxy.cfg", () => {
       return (await fetch(`http://127.0.0.1:${front}/api/v1/batch/set-keys`, init).catch(() => null))?.status ?? 0;
     };
     // The proxy believes in all three until its first checks are over.
-    for (let inRow = 0; inRow < 30; ) inRow = (await ask()) === 200 ? inRow + 1 : 0;
+    for (let inRow = 0; inRow < 30;) inRow = (await ask()) === 200 ? inRow + 1 : 0;
     // The name of a web page that had its address changed to that of the proxy.
     const rebound = get({ port: front, path: "/api/v1/keys", headers: { host: "page.invalid" } });
     const [response] = (await once(rebound, "response")) as [IncomingMessage];

@@ -21,7 +21,7 @@ test.each([1, 2, 100])("pages of %i with a separator have each key and folder of
   const keys = ["t/", "t//x", "t/a", "t/a/", "t/a/b/c", "t/a/\u{10FFFF}z", "t/a0", "t/b/1", "t/b/2", "u"];
   await client.kv.set(keys.map((key) => [key, ""] as const));
   const found = { keys: [] as string[], folders: [] as string[] };
-  for (let after: string | null = ""; after !== null; ) {
+  for (let after: string | null = ""; after !== null;) {
     const page: Page = await client.kv.page("t/", { separator: "/", limit, after });
     found.keys.push(...page.items.map(({ key }) => key));
     found.folders.push(...page.folders!);

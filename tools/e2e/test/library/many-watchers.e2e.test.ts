@@ -68,7 +68,7 @@ function untilOpen(url: string, count: number): Promise<unknown> {
 
 /** Returns the next events up to one that matches, without those of progress before it. */
 async function takeUntil(events: Events, isLast: (event: WatchEvent) => boolean): Promise<WatchEvent[]> {
-  for (const taken: WatchEvent[] = []; ; ) {
+  for (const taken: WatchEvent[] = []; ;) {
     const event = (await events.next()).value!;
     if (isLast(event) || event.type === "compacted") return [...taken, event];
     if (event.type !== "progress") taken.push(event);

@@ -209,7 +209,7 @@ class ClientRun {
 
   async #until(pending: () => readonly [Rule, string] | undefined, extraMs = 0): Promise<void> {
     const world = this.#world;
-    for (const endMs = world.nowMs + RECOVERY_MS + extraMs; ; ) {
+    for (const endMs = world.nowMs + RECOVERY_MS + extraMs; ;) {
       await world.simulation.sleep(CHECK_MS, "recovery");
       const problem = pending();
       if (problem === undefined) return;

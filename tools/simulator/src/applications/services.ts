@@ -139,7 +139,7 @@ export class Services implements Workload {
       pooled = instances;
       return Promise.all(gone.map(({ id }) => this.#requests.occupy(application, id)));
     });
-    for (let last: string | undefined; !signal.aborted && !application.isClosing; ) {
+    for (let last: string | undefined; !signal.aborted && !application.isClosing;) {
       last = this.#pick(application, balancer, last);
       const use = () => balancer.use(({ id }) => this.#requests.occupy(application, id));
       if (random.chance(0.5)) void use().catch(() => undefined);

@@ -32,7 +32,7 @@ function spareMember({ machines }: Cluster, members: readonly Member[]): Member 
 
 /** Verifies a log up to its end or the first damage. */
 function verifyLog(log: LogStore): void {
-  for (let from = log.firstIndex(); from <= log.lastIndex(); ) {
+  for (let from = log.firstIndex(); from <= log.lastIndex();) {
     const check = log.verify(from, 1_000);
     if (check.damaged) return;
     from = check.next;

@@ -24,7 +24,7 @@ export async function buildMutant(mutation: Mutation): Promise<string> {
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node22",
+    target: "node26",
     conditions: ["@dister/source"],
     // For the dependencies that are CommonJS.
     banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { InterfaceAddress } from "./host-network.ts";
 import { partlyScanned, scanNetworks, scanTargets } from "./scan-targets.ts";
@@ -43,8 +43,8 @@ const interfaces = fc.array(
 );
 
 describe("scanTargets", () => {
-  it("targets are private, distinct, and not own addresses", () => {
-    fc.assert(
+  it("targets are private, distinct, and not own addresses", async () => {
+    await fc.assert(
       fc.property(interfaces, (own) => {
         const targets = targetsOf(...own);
         expect(new Set(targets).size).toBe(targets.length);
@@ -56,8 +56,8 @@ describe("scanTargets", () => {
     );
   });
 
-  it("targets are in the /24 and the network of a non-loopback interface, without its first and last address", () => {
-    fc.assert(
+  it("targets are in the /24 and the network of a non-loopback interface, without its first and last address", async () => {
+    await fc.assert(
       fc.property(interfaces, (own) => {
         const open = own.filter(({ internal, address }) => !internal && isPrivate(address));
         for (const target of targetsOf(...own)) {

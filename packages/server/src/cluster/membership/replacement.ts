@@ -32,9 +32,7 @@ export function demotableVoters(membership: Membership, minVoters: number, silen
 
 /** What the leader does for a newcomer: a member without a vote that has caught up. */
 export type Admission =
-  | { readonly do: "wait" }
-  | { readonly do: "add" }
-  | { readonly do: "replace"; readonly member: Member };
+  { readonly do: "wait" } | { readonly do: "add" } | { readonly do: "replace"; readonly member: Member };
 
 /**
  * Returns the members that a newcomer can replace. For a server, those are its namesakes and the voters. A monitor never stops

@@ -22,7 +22,7 @@ export function ownerHandlers({ state, reads, writes }: OwnerParts): Handlers<"o
    */
   async function* keysOf(owner: string, call: Call): AsyncGenerator<string[]> {
     let keys: string[] = [];
-    for (let after: string | undefined = ""; after !== undefined; ) {
+    for (let after: string | undefined = ""; after !== undefined;) {
       await call.turn();
       call.signal.throwIfAborted();
       const page = state.kvPage({ prefix: "", after, limit: LIMITS.pageKeysMax });

@@ -1,6 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Service, type ServiceInstance, STATUS } from "@dister/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
@@ -232,10 +232,10 @@ describe("a balancer that follows changes", () => {
     };
   }
 
-  it("has the same candidates as a new one, also with duplicates and in a new order", () => {
+  it("has the same candidates as a new one, also with duplicates and in a new order", async () => {
     const candidatesOf = (balancers: ServiceBalancers, current: Service) =>
       balancers.of(current, { policy: "first" }).explain(9).candidates;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 40, size: "max" }), (steps) => {
         const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
         let current = base;

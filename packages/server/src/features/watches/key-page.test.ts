@@ -16,7 +16,7 @@ function pages(keys: readonly string[], query: Partial<KvPageQuery>, value = "")
     kvHasMore: (range) => following(range).length > 0,
   };
   const found: string[][] = [];
-  for (let after = ""; ; ) {
+  for (let after = ""; ;) {
     const { records, more, examined } = readPage(state, { prefix: "", limit: 2, ...query, after });
     found.push(records.map(({ key }) => key));
     if (!more) return found;

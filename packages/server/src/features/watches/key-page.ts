@@ -24,7 +24,7 @@ export function readPage(state: Pick<StateReader, "kvPage" | "kvHasMore">, query
 /** Returns a page with only the first key of each folder. It seeks past the others, so their number does not matter. */
 function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvPage {
   const records: KvRecord[] = [];
-  for (let bytes = 0; ; ) {
+  for (let bytes = 0; ;) {
     const after = afterFolder(records.at(-1)?.key ?? query.after, query);
     const [record] = state.kvPage({ prefix: query.prefix, after, limit: 1 });
     if (record === undefined) return { records, more: false };

@@ -171,7 +171,7 @@ test.each<[string, WatchQuery]>([
     for (const name of existing) await apply({ type: "serviceSet", services: [serviceConfig(name, ["1"], 1)] });
     const logId = state.appliedLogId();
     const expected: WatchEvent[] = [];
-    for (let after: string | null | undefined; after !== null; ) {
+    for (let after: string | null | undefined; after !== null;) {
       const part: WatchState = await source(new AbortController().signal).state(query, after);
       expected.push(...part.events);
       after = part.next;
@@ -190,7 +190,7 @@ test.each<[string, WatchQuery]>([
     expect(received).toEqual([...expected, { type: "progress", logId }]);
 
     const changes: WatchEvent[] = [];
-    for (let at = logId; at < state.appliedLogId(); ) {
+    for (let at = logId; at < state.appliedLogId();) {
       const found = await watches.changes(query, at, 0);
       changes.push(...(found.compacted ? [] : found.events));
       at = found.logId;

@@ -156,13 +156,12 @@ test("finish sends the queue and then closes the connection", async () => {
   await until(() => sender.closed === "that is all", "closed");
 });
 
-test("an outgoing connection turns keep-alive on once it is connected", async () => {
+test("an outgoing connection turns keep-alive on", async () => {
   const [, accepted] = await sockets();
   const socket = connect(accepted.localPort!, "127.0.0.1");
   const setKeepAlive = vi.spyOn(socket, "setKeepAlive");
   const connection = new Connection(socket);
   cleanups.push(() => connection.close("the test has ended"));
-  expect(setKeepAlive).not.toHaveBeenCalled();
   await until(() => !socket.connecting);
   expect(setKeepAlive).toHaveBeenCalledWith(true, expect.any(Number));
 });

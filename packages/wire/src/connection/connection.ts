@@ -70,10 +70,7 @@ export class Connection {
   constructor(socket: Socket) {
     this.#socket = socket;
     socket.setNoDelay(true);
-    // Turn keep-alive on only when the socket is connected. Under Wine, connecting would otherwise fail.
-    const keepAlive = (): void => void socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    if (socket.connecting) socket.once("connect", keepAlive);
-    else keepAlive();
+    socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.once("data", (chunk: Uint8Array) => {
       if (looksLikeTls(chunk)) this.close("it uses TLS, but Tls is not set on this node");
     });

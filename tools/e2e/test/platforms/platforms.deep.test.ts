@@ -1,4 +1,4 @@
-// Runs the built programs and the built library with the Node.js of other platforms, in emulators. `.ci/run deep` installs those.
+// Runs the built programs and the built library with the Node.js for ARM64, in an emulator. `.ci/run deep` installs both.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,13 +6,10 @@ import { join } from "node:path";
 import { Child } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 
-/** The emulators can reach only their own loopback, and all their processes end with the test. */
+/** The emulator can reach only its own loopback, and all its processes end with the test. */
 const UNSHARE = "unshare --map-root-user --net --pid --mount-proc --kill-child".split(" ");
 
-function canRun(emulator: string, nodeVariable: string): boolean {
-  const probe = `test -f "$${nodeVariable}" && command -v ${emulator} && ${UNSHARE.join(" ")} ip link set lo up`;
-  return spawnSync("sh", ["-c", probe]).status === 0;
-}
+const PROBE = `test -f "$ARM64_NODE_PROGRAM" && command -v qemu-aarch64 && ${UNSHARE.join(" ")} ip link set lo up`;
 
 /** Runs a shell script that starts `$SCENARIO`, in a directory whose name has a space. Returns the report of the scenario. */
 async function reportOf(script: string): Promise<string> {
@@ -30,20 +27,7 @@ async function reportOf(script: string): Promise<string> {
   return report;
 }
 
-test.runIf(canRun("wine", "WINDOWS_NODE_PROGRAM"))(
-  "three nodes, the commands, and the library work under Wine",
-  async () => {
-    const report = await reportOf(`
-    export WINEPREFIX="$PWD/wine" WINEDEBUG=-all WINEDLLOVERRIDES="mscoree,mshtml=" NODE_SKIP_PLATFORM_CHECK=1
-    wine winecfg -v win10
-    # Node.js cannot write to a Unix pipe under Wine, so cmd.exe opens the report.
-    printf '@"%s" "Z:%s" 3 <nul >report 2>&1' "$(winepath -w "$WINDOWS_NODE_PROGRAM")" "$SCENARIO" > scenario.cmd
-    wine cmd /c scenario.cmd`);
-    expect(report).toContain("passed on win32 x64");
-  },
-);
-
-test.runIf(canRun("qemu-aarch64", "ARM64_NODE_PROGRAM"))(
+test.runIf(spawnSync("sh", ["-c", PROBE]).status === 0)(
   "one node, the commands, and the library work on ARM64 under QEMU",
   async () => {
     // The kernel cannot start an ARM64 program by itself, so `process.execPath` must name a script that starts QEMU.
@@ -52,7 +36,7 @@ test.runIf(canRun("qemu-aarch64", "ARM64_NODE_PROGRAM"))(
     echo 'process.execPath = __dirname + "/node";' > node.cjs
     ln -s "$ARM64_NODE_PROGRAM" node.arm64
     chmod +x node
-    ./node "$SCENARIO" 1 >report 2>&1`);
+    ./node "$SCENARIO" >report 2>&1`);
     expect(report).toContain("passed on linux arm64");
   },
 );

@@ -1,26 +1,19 @@
-// The life of a cluster, which platforms.deep.test.ts runs inside an emulator. The argument is the number of servers.
+// The life of a cluster of one server, which platforms.deep.test.ts runs inside an emulator.
 // The ports are fixed, because the network is private.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { request } from "node:http";
 import { join, resolve, sep } from "node:path";
 import { connect } from "@dister/client";
-import { lightFetch } from "@dister/client/internal";
 import { Child, isOpen, until } from "@dister/testing/internal";
 import { z } from "zod";
 
 const BIN = join(import.meta.dirname, "../../../../apps/cli/bin");
-const SERVERS = Array.from({ length: Number(process.argv[2]) }, (_, i) => i);
-const LAST = SERVERS.length - 1;
 const CLIENT_NODE = 5;
 const RESTORED = 6;
 const UP = 7;
 const LARGE = "x".repeat(1_000_000);
 /** Emulators are slow. */
 const TIMEOUT_MS = 300_000;
-
-// The `fetch` of Node.js cannot connect under Wine 8. The library uses it for large values.
-if (process.platform === "win32") globalThis.fetch = lightFetch(request);
 
 const nodes = new Map<number, Child>();
 const report = (text: string): void => void process.stdout.write(`${text}\n`);
@@ -34,7 +27,7 @@ const segmentsOf = (node: number): string[] =>
 
 function flagsOf(node: number): string[] {
   const port = portOf(node);
-  const peers = (node === RESTORED ? [node] : SERVERS).map((peer) => `127.0.0.1:${portOf(peer)}`);
+  const peer = `127.0.0.1:${portOf(node === RESTORED ? node : 0)}`;
   return [
     ...[
       `--Name=node${node}`,
@@ -44,7 +37,7 @@ function flagsOf(node: number): string[] {
       "--Listen=127.0.0.1",
     ],
     ...[`--RaftPort=${port}`, `--ReplPort=${port + 1}`, `--ApiPort=${port + 2}`],
-    ...[`--MinNode=${peers.length}`, `--Peers=${peers.join(",")}`],
+    ...["--MinNode=1", `--Peers=${peer}`],
   ];
 }
 
@@ -89,10 +82,8 @@ async function dister(node: number, ...args: string[]): Promise<string> {
 }
 
 async function formCluster(): Promise<void> {
-  await Promise.all(
-    SERVERS.map((node) => start(node, `--BackupsDirectory=backups${node}`, `--ChecksCustom=${process.execPath}`)),
-  );
-  await waitFor(() => SERVERS.some((node) => nodes.get(node)!.output.includes("backup saved")));
+  const server = await start(0, "--BackupsDirectory=backups", `--ChecksCustom=${process.execPath}`);
+  await waitFor(() => server.output.includes("backup saved"));
   assert.match((await launch("disterd", flagsOf(0)).ended).stderr, /in use/);
 }
 
@@ -103,12 +94,11 @@ async function useCommands(): Promise<void> {
   await dister(0, "kv", "edit", "app/color");
   await dister(0, "kv", "export", "--prefix", "app/", `exported${sep}`);
   await dister(0, "kv", "import", "--prefix", "copy/", "exported", "--yes");
-  assert.equal(await dister(LAST, "kv", "get", "copy/color"), "blue");
+  assert.equal(await dister(0, "kv", "get", "copy/color"), "blue");
   assert.match(await dister(0, "status"), /node0/);
   await dister(0, "service", "add", "web", `127.0.0.1:${portOf(0) + 2}`);
-  assert.match(await dister(LAST, "service", "ls"), /web/);
+  assert.match(await dister(0, "service", "ls"), /web/);
   assert.equal(await dister(0, "lock", "job", "--", process.execPath, "-p", "6 * 7"), "42");
-  if (process.platform !== "linux") await assert.rejects(dister(0, "init"), /needs Linux/);
 }
 
 /** The script prints too much and never ends, so the node must kill it. */
@@ -135,27 +125,20 @@ async function useLibraryThroughClientNode(): Promise<void> {
   await client.kv.set("flags:*", "2");
   await waitFor(() => config.value === 2);
   await client.close();
-  assert.deepEqual(readdirSync("cache"), [process.platform === "win32" ? "flags%3A%2A.json" : "flags%3A*.json"]);
+  assert.deepEqual(readdirSync("cache"), ["flags%3A*.json"]);
   await kill(CLIENT_NODE);
 }
 
-/** Writes until the running servers have removed their first log segment, which only a checkpoint allows. */
+/** Writes until the server has removed its first log segment, which only a checkpoint allows. */
 async function compactLog(): Promise<void> {
-  if (LAST > 0) await kill(LAST);
   const client = clientOf(0);
   const [first] = segmentsOf(0);
   assert(first !== undefined);
-  for (let writes = 0; [...nodes.keys()].some((node) => segmentsOf(node).includes(first)); writes++) {
+  for (let writes = 0; segmentsOf(0).includes(first); writes++) {
     assert(writes < 1_000, "the first log segment is never removed");
     await client.kv.set("large", LARGE + writes);
   }
   await client.close();
-}
-
-async function catchUpFromSnapshot(): Promise<void> {
-  const follower = await start(LAST);
-  assert((await dister(LAST, "kv", "get", "large")).startsWith(LARGE));
-  await follower.prints(/store restored from a snapshot/);
 }
 
 async function backUpKillAndRestart(): Promise<void> {
@@ -167,13 +150,12 @@ async function backUpKillAndRestart(): Promise<void> {
   assert.equal(await dister(0, "kv", "get", "app/color"), "blue");
   // The node has never stopped cleanly, so only a checkpoint can have saved entries in its database.
   assert.match(restarted.output.split("\n").find((line) => line.includes("store opened"))!, /"applied":[1-9]/);
-  for (const node of SERVERS) await kill(node);
+  await kill(0);
 }
 
-async function restoreRecoverAndReset(): Promise<void> {
+async function restoreAndReset(): Promise<void> {
   mkdirSync(`node${RESTORED}/dister.db`, { recursive: true });
   await dister(RESTORED, "snapshot", "restore", "saved.backup", ...flagsOf(RESTORED));
-  if (LAST > 0) await dister(0, "recover", "--yes", ...flagsOf(0));
   for (const node of [RESTORED, 0]) {
     await start(node);
     assert.equal(await dister(node, "kv", "get", "last"), "only in the log");
@@ -184,16 +166,16 @@ async function restoreRecoverAndReset(): Promise<void> {
 }
 
 async function runUp(): Promise<void> {
-  const up = launch("dister", ["up", `--nodes=${SERVERS.length}`, `--base-port=${portOf(UP)}`]);
+  const up = launch("dister", ["up", "--nodes=1", `--base-port=${portOf(UP)}`]);
   nodes.set(UP, up);
   await waitFor(() => up.output.includes("Press Ctrl-C"));
   await dister(UP, "kv", "put", "greeting", "hello");
   assert((await fetch(`${urlOf(UP)}/ui/`, {})).ok);
-  process.kill(Number(/(?:kill -9|taskkill \/F \/PID) (\d+)/.exec(up.output)![1]), "SIGKILL");
+  process.kill(Number(/kill -9 (\d+)/.exec(up.output)![1]), "SIGKILL");
   await waitFor(() => up.output.includes("runs again"));
-  for (const node of SERVERS) assert.equal(await dister(UP + node, "kv", "get", "greeting"), "hello");
+  assert.equal(await dister(UP, "kv", "get", "greeting"), "hello");
   await kill(UP);
-  for (const node of SERVERS) await waitFor(async () => !(await isOpen(portOf(UP + node))));
+  await waitFor(async () => !(await isOpen(portOf(UP))));
 }
 
 process.on("uncaughtException", (error) => {
@@ -207,9 +189,8 @@ for (const step of [
   killScriptOfCheck,
   useLibraryThroughClientNode,
   compactLog,
-  ...(LAST > 0 ? [catchUpFromSnapshot] : []),
   backUpKillAndRestart,
-  restoreRecoverAndReset,
+  restoreAndReset,
   runUp,
 ]) {
   report(`${Math.round(process.uptime())} s: ${step.name}`);

@@ -1072,6 +1072,9 @@ importers:
 
   tools/release:
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../build
       '@dister/daemon':
         specifier: workspace:*
         version: link:../../apps/daemon

@@ -1,5 +1,6 @@
 import { fstatSync, writeFileSync, writeSync } from "node:fs";
 import { basename, relative } from "node:path";
+import { isSea } from "node:sea";
 import { keepDebuggerClosed, keepTicksFast } from "@dister/daemon/internal";
 import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
 import { run } from "./run.ts";
@@ -10,6 +11,8 @@ import { logFile } from "./terminal/log-file.ts";
 
 /** The command that runs this program, for hints. */
 function commandOf(script: string): string {
+  // Here, `script` is the name as it was typed.
+  if (isSea()) return script;
   if (script.includes("/_npx/") || script.includes("\\_npx\\")) return "npx dister";
   if (basename(script) === "dister") return "dister";
   const path = relative(process.cwd(), script);

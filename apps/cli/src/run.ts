@@ -1,6 +1,7 @@
 import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
+import { daemonProgram } from "./machine/programs.ts";
 import { assertPlatform } from "./platforms.ts";
 import { buildProgram } from "./program.ts";
 import { Reach } from "./reach.ts";
@@ -10,7 +11,6 @@ import { EXIT } from "./terminal/exit-code.ts";
 import { describeError, type RequestContext, withoutValues } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
 import { type Reply, showFailure, showReply } from "./terminal/output.ts";
-import { daemonScript } from "./up/daemon-script.ts";
 import { up } from "./up/up.ts";
 import { followEvents } from "./watch/follow.ts";
 
@@ -82,12 +82,12 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
         );
       },
       async up(upOptions) {
-        exitCode = await up({ ...upOptions, json: this.json }, io, options.daemon);
+        exitCode = await up({ ...upOptions, json: this.json }, io, daemonProgram(options.daemon));
       },
       async daemon(args) {
-        exitCode = await runDaemonCommand(this.json ? [...args, "--json"] : args, io, options.daemon);
+        exitCode = await runDaemonCommand(this.json ? [...args, "--json"] : args, io, daemonProgram(options.daemon));
       },
-      daemonScript: () => options.daemon ?? daemonScript(),
+      daemonProgram: () => daemonProgram(options.daemon),
       show,
     },
     (root) =>

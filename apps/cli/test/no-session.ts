@@ -31,7 +31,7 @@ export const noSession: Session = {
   follow: nothing,
   up: nothing,
   daemon: nothing,
-  daemonScript: () => "",
+  daemonProgram: () => [""],
   local: async () => undefined,
   show: () => {},
 };

@@ -1,5 +1,5 @@
+import { assertInstalled } from "@dister/store/internal";
 import { type Config, type DisterError, isDisterError } from "@dister/types";
-import { assertNodeVersion } from "@dister/types/internal/platform";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";
@@ -24,8 +24,8 @@ const SLOW_STOP = `the stop did not finish within ${STOP_MS / 1_000} s. No ackno
 async function main(): Promise<void> {
   keepDebuggerClosed();
   keepTicksFast();
-  // SQLite crashes older versions of Node.js without a message.
-  assertNodeVersion();
+  // This comes before `--version`, with which `dister init` tests the machine before it changes anything.
+  assertInstalled();
   // A blocked disk occupies up to six threads of the pool, whose default size is four. Name lookups get at most half of the pool:
   // six threads for DNS answers, and four more for health checks and peers.
   process.env["UV_THREADPOOL_SIZE"] ??= "20";

@@ -202,10 +202,10 @@ describe("the order of calls", () => {
   });
 
   test("a start on too old a Node.js says which version it needs", async () => {
-    const versions = vi.spyOn(process, "versions", "get").mockReturnValue({ ...process.versions, node: "20.19.0" });
+    const versions = vi.spyOn(process, "versions", "get").mockReturnValue({ ...process.versions, node: "24.21.0" });
     const starting = startReplica(lab.host().options());
     versions.mockRestore();
-    await expect(starting).rejects.toThrow("@dister/raft needs Node.js 22.19");
+    await expect(starting).rejects.toThrow("@dister/raft needs Node.js 26");
   });
 
   test("a start restores and applies what the replica knows, and waitForLeader adds the rest", async () => {

@@ -6,4 +6,5 @@ export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } 
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
+export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";

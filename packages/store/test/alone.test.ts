@@ -66,10 +66,10 @@ test.each(["esm", "cjs"] as const)(
   },
 );
 
-test("a store refuses a version of Node.js on which SQLite would crash the process", async () => {
-  const older = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "20.19.0" })';
+test("a store refuses an older version of Node.js", async () => {
+  const older = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.21.0" })';
   const output = await node("--import", older, "--input-type=module", "-e", programFor(":memory:"));
-  expect(output).toMatch(/^DISTER_ERR_CONFIG @dister\/store needs Node.js .* this is v20.19.0$/);
+  expect(output).toMatch(/^DISTER_ERR_CONFIG @dister\/store needs Node.js .* this is v24.21.0$/);
 });
 
 test("a transaction fails if its thread ends between two writes, instead of committing the second write alone", async () => {

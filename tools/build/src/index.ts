@@ -1,3 +1,4 @@
+export { buildExecutable } from "./executable.ts";
 export { library } from "./library.ts";
 export { writeLicenses } from "./licenses.ts";
 export { programs, ROOT } from "./programs.ts";

@@ -12,6 +12,9 @@ interface Component {
   readonly licenses: readonly { readonly expression: string }[];
 }
 
+/** The line between two licenses. */
+export const SEPARATOR: string = `\n\n${"-".repeat(80)}\n`;
+
 /** The name of the list, in the format CycloneDX. */
 export const SBOM_FILE = "sbom.cdx.json";
 
@@ -23,8 +26,8 @@ export function writeLicenses(outDir: string, files: readonly string[], containe
   const found = files.flatMap((file) => /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0] ?? []);
   const directories = [...new Set(found)];
   const notices = directories.map(noticeOf).sort();
-  const title = "The files in this directory contain the following packages.";
-  writeFileSync(join(outDir, "LICENSES.txt"), [title, ...notices].join(`\n\n${"-".repeat(80)}\n`));
+  const title = "These files contain the following packages.";
+  writeFileSync(join(outDir, "LICENSES.txt"), [title, ...notices].join(SEPARATOR));
 
   const others: Component[] = contained === undefined ? [] : readJson(contained).components;
   const byPurl = new Map([...directories.map(componentOf), ...others].map((component) => [component.purl, component]));

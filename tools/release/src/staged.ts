@@ -15,8 +15,6 @@ export function currentVersion(): string {
 export interface Staged {
   readonly name: string;
   readonly directory: string;
-  /** Versions of Node.js that it runs on. */
-  readonly node: string;
   /** What a user can import, such as `@dister/types/system`. */
   readonly entries: readonly string[];
 }
@@ -60,7 +58,7 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
     writeFileSync(join(directory, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
     const readme = readFileSync(join(directory, "README.md"), "utf8");
     writeFileSync(join(directory, "README.md"), withAbsoluteLinks(readme, `${repository}/blob/main/${source}/`));
-    return { name, directory, node: manifest.engines.node, entries: entriesOf(name, manifest.exports) };
+    return { name, directory, entries: entriesOf(name, manifest.exports) };
   });
   return Promise.all(staged);
 }

@@ -12,7 +12,7 @@ import { esModules } from "./public-packages.ts";
 
 const TOOLS = [
   ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2", "webpack@5.114.4"],
-  ...["typescript@7.1.2", "typescript-oldest@npm:typescript@5.0.4", "@types/node@24"],
+  ...["typescript@7.1.2", "typescript-oldest@npm:typescript@5.0.4", "@types/node@26"],
 ];
 
 const { tarballs } = inject("released");

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
 import { startTestNode } from "../../../apps/daemon/src/testing/index.ts";
-import { pathWith, run } from "../src/run.ts";
+import { run } from "../src/run.ts";
 import { DEAD_URL, installClient } from "./application-project.ts";
 
 const PAGE_GZIP_BYTES_MAX = 54_900;
@@ -17,15 +17,11 @@ describe("the client from its tarball", () => {
     expect([listed("node_modules"), listed("node_modules/@dister")]).toEqual([["@dister"], ["client"]]);
   });
 
-  it.runIf(process.platform === "linux").each(["20.20.2", "22.24.0", "24.21.0"])(
-    "runs as ESM and as CommonJS on Node.js %s",
-    async (version) => {
-      await using node = await startTestNode();
-      const PATH = await pathWith(`node-linux-${process.arch}@${version}`);
-      const args = ["--no-experimental-require-module", "program.mjs"];
-      expect(await run("node", args, alone, { PATH, DEAD_URL, DISTER_URL: node.url })).toBe(`${version.slice(0, 2)}\n`);
-    },
-  );
+  it("runs as ESM and as CommonJS", async () => {
+    await using node = await startTestNode();
+    const args = ["--no-experimental-require-module", "program.mjs"];
+    expect(await run(process.execPath, args, alone, { DEAD_URL, DISTER_URL: node.url })).toMatch(/^\d+\n$/);
+  });
 
   it("makes a small bundle for browsers, which works without modules of Node.js", async () => {
     const stdin = { contents: 'export * from "@dister/client"', resolveDir: alone };

@@ -7,7 +7,7 @@ import { reservePorts, startTestCluster, startTestNode } from "../../../apps/dae
 import { run } from "../src/run.ts";
 import { ROOT } from "../src/staged.ts";
 
-const LIBRARIES = ["zod@4.6.7", "node-cron@4.6.0", "jest@30.5.2", "vitest@5.1.2"];
+const LIBRARIES = ["zod@4.7.3", "node-cron@4.7.0", "jest@30.5.2", "vitest@5.1.2"];
 
 const work = mkdtempSync(join(tmpdir(), "dister-guide-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));

@@ -1,10 +1,10 @@
 // The packages `dister` and `@dister/daemon` as a machine gets them: one tarball, installed by the line of the guide.
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child, eventually, reservePorts, until } from "@dister/testing/internal";
-import { afterAll, expect, inject, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { run } from "../src/run.ts";
 import { ROOT } from "../src/staged.ts";
@@ -30,7 +30,10 @@ const DISTER = join(prefix, "bin/dister");
 it("the line of the guide, which the image also runs, installs one package with both programs", async () => {
   expect(textOf("examples/operations/Containerfile")).toContain(installLine);
   const manifests = readdirSync(join(prefix, "lib/node_modules"), { recursive: true, encoding: "utf8" });
-  expect(manifests.filter((file) => file.endsWith("package.json"))).toEqual(["dister/package.json"]);
+  expect(manifests.filter((file) => file.endsWith("package.json"))).toEqual([
+    "dister/package.json",
+    "dister/bin/package.json",
+  ]);
   const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
   expect(await Promise.all(printed)).toEqual([`${version}\n`, `disterd ${version}\n`]);
   expect(textOf("CHANGELOG.md")).toContain(`\n## ${version}\n`);
@@ -83,6 +86,52 @@ it("@dister/daemon starts a node by itself, from its tarball alone and in a clon
     expect((await fetch(`${env.DISTER_URL}/ui/`)).status).toBe(200);
     expect((await node.signal("SIGTERM")).code).toBe(0);
   }
+});
+
+it.for([
+  ["cli/bin/dister.js", 2],
+  ["cli/bin/disterd.js", 78],
+  ["daemon/bin/disterd.js", 78],
+] as const)("on an older Node.js, %s prints one line, and exits with %i", async ([script, code]) => {
+  // Without the bundle beside it, the script fails if it loads the bundle first, which such a Node.js could not parse.
+  const alone = join(mkdtempSync(join(work, "alone-")), "script.cjs");
+  copyFileSync(join(ROOT, "apps", script), alone);
+  const older = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "25.9.0" })';
+  const ended = await new Child([process.execPath, "--import", older, alone]).ended;
+  expect(ended).toMatchObject({
+    code,
+    stdout: "",
+    stderr: expect.stringMatching(/^.* needs Node\.js 26 or newer.*\n$/),
+  });
+});
+
+describe.runIf(process.platform === "linux")("with a glibc that is too old for SQLite", () => {
+  const LINE = /this machine cannot load SQLite, which needs glibc 2\.34 or newer.*GLIBC_9\.34' not found.*\n/;
+  let bin: string;
+  beforeAll(async () => {
+    const old = await install();
+    bin = join(old, "bin");
+    // The system's loader refuses an addon that asks for a version from the future.
+    const addon = join(old, `lib/node_modules/dister/dist/sqlite/linux-${process.arch}.node`);
+    writeFileSync(addon, readFileSync(addon, "latin1").replaceAll("GLIBC_2.34", "GLIBC_9.34"), "latin1");
+  });
+
+  it.for(["--MinNode=1", "--Role=client", "--version", "reset"])(
+    "disterd %s prints one line, exits with 78, and writes no file",
+    async (argument) => {
+      const cwd = mkdtempSync(join(work, "empty-"));
+      const { code, stdout, stderr } = await new Child([join(bin, "disterd"), argument], { cwd }).ended;
+      expect({ code, stdout, files: readdirSync(cwd) }).toEqual({ code: 78, stdout: "", files: [] });
+      expect(stderr).toMatch(new RegExp(`^disterd: ${LINE.source}$`));
+    },
+  );
+
+  it("dister up fails with that line", async () => {
+    const up = [join(bin, "dister"), "up", `--base-port=${await freeBase()}`];
+    const { code, stdout, stderr } = await new Child(up, { cwd: mkdtempSync(join(work, "up-")) }).ended;
+    expect(code).toBe(1);
+    expect(stdout + stderr).toMatch(LINE);
+  });
 });
 
 /** Creates a secured cluster of one stopped node, and returns what is needed to start it and to call it. */

@@ -1,20 +1,16 @@
 import { spawn } from "node:child_process";
+import { DAEMON_CONFIG, type Program } from "../machine/programs.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { daemonScript } from "../up/daemon-script.ts";
-
-/** Exit code of `disterd` for an invalid flag or configuration. */
-const DAEMON_CONFIG = 78;
 
 /**
  * Runs a command of `disterd` on a stopped node or a file, in this terminal. Only `disterd` can read logs and databases.
  * @returns the exit code, after all output has been written.
  */
-export function runDaemonCommand(args: readonly string[], io: Io, daemon?: string): Promise<ExitCode> {
-  const script = daemon ?? daemonScript();
+export function runDaemonCommand(args: readonly string[], io: Io, [file, ...words]: Program): Promise<ExitCode> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [script, ...args], {
+    const child = spawn(file, [...words, ...args], {
       env: { ...io.env },
       stdio: ["inherit", "pipe", "pipe"],
     });

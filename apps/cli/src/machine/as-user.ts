@@ -13,6 +13,7 @@ import { shellQuoted } from "@dister/model/text";
 import { codeOfSignal, StartError, startTree } from "@dister/supervisor/internal/processes";
 import { type Input, type Io, type Output, PASSED_SIGNALS } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
+import { cliProgram } from "./programs.ts";
 
 export interface Account {
   readonly name: string;
@@ -56,7 +57,8 @@ const O_CLOEXEC = 0o2_000_000;
  */
 export async function runAsUser(job: UserCommand, streams: UserStreams): Promise<number> {
   const { stdin, onSignal, signal, outputLost } = streams;
-  const helper = spawn(process.execPath, [process.argv[1]!, HELPER_ARGUMENT], {
+  const [file, ...words] = cliProgram();
+  const helper = spawn(file, [...words, HELPER_ARGUMENT], {
     env: {},
     cwd: "/",
     detached: true,
@@ -92,7 +94,7 @@ export async function runOnTerminal(
   job: UserCommand,
   io: Pick<Io, "onSignal" | "stderr">,
 ): Promise<number | undefined> {
-  const line = `exec ${[process.execPath, process.argv[1]!, HELPER_ARGUMENT].map(shellQuoted).join(" ")}`;
+  const line = `exec ${[...cliProgram(), HELPER_ARGUMENT].map(shellQuoted).join(" ")}`;
   const copier = spawn("script", ["--quiet", "--return", "--command", line, "/dev/null"], {
     env: { PATH: DEFAULT_PATH, SHELL: "/bin/sh" },
     cwd: "/",

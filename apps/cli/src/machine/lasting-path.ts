@@ -3,8 +3,10 @@ import { dirname, join } from "node:path";
 import { pathProblem } from "@dister/types/internal/files";
 import type { Io } from "../terminal/io.ts";
 
-/** Directories whose links do not outlast a session or a reboot, such as those of fnm. */
-const TEMPORARY = /^\/(?:run|tmp|var\/tmp|dev\/shm)\//;
+/** True for a path that may not outlast a session or a reboot, such as a link of fnm. */
+export function isTemporary(path: string): boolean {
+  return /^\/(?:run|tmp|var\/tmp|dev\/shm)\//.test(path);
+}
 
 /**
  * Returns the path under which a unit should start a program. That is a link to it, if the `PATH` has one that only root can
@@ -22,6 +24,6 @@ export function lastingPath(name: string, path: string, { env }: Pick<Io, "env">
       return false;
     }
   };
-  const candidates = directories.filter((directory) => directory.startsWith("/") && !TEMPORARY.test(directory));
+  const candidates = directories.filter((directory) => directory.startsWith("/") && !isTemporary(directory));
   return candidates.map((directory) => join(directory, name)).find((one) => one !== path && leadsThere(one)) ?? path;
 }

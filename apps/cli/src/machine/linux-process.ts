@@ -13,7 +13,7 @@ export function isInUnit(pid: number | undefined, unit: string): boolean {
 }
 
 /**
- * Returns the ids of the processes that run a script with exactly these arguments. The list is empty on systems without `/proc`.
+ * Returns the ids of the processes that run a program with exactly these arguments. The list is empty on systems without `/proc`.
  */
 export function processesWith(args: readonly string[]): number[] {
   const pids = exists("/proc") ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
@@ -21,9 +21,12 @@ export function processesWith(args: readonly string[]): number[] {
     // Skip processes in containers. The host sees them too, but the same path refers to a different file there.
     const isHere = () => procFile(pid, "mountinfo") === procFile(process.pid, "mountinfo");
     const words = procFile(pid, "cmdline").split("\0").slice(1, -1);
-    // The flags of Node.js stand between the program and its script.
-    const scriptAt = words.findIndex((word) => !word.startsWith("-"));
-    return words.slice(scriptAt + 1).join("\0") === args.join("\0") && isHere();
+    // Before the arguments, there can be flags of Node.js and a script. A link to the executable has neither.
+    const isWhole = words
+      .slice(0, -args.length)
+      .slice(0, -1)
+      .every((word) => word.startsWith("-"));
+    return words.slice(-args.length).join("\0") === args.join("\0") && isWhole && isHere();
   });
 }
 

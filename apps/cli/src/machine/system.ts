@@ -1,9 +1,11 @@
 import { execFile } from "node:child_process";
+import { isSea } from "node:sea";
 import { promisify } from "node:util";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Account, runAsUser } from "./as-user.ts";
 import { setupError } from "./machine.ts";
+import { DAEMON_CONFIG, type Program } from "./programs.ts";
 
 /** Time limit of a small task that runs as another user. */
 const USER_TASK_MS = 60_000;
@@ -39,13 +41,8 @@ export class System {
 
   /** Runs a small task as another user. @throws DisterError `DISTER_ERR_CONFIG` if the task fails. */
   async runAs(account: Account, command: readonly string[]): Promise<void> {
-    let text = "";
-    const output = {
-      write: (part: string | Uint8Array) => (text = (text + Buffer.from(part)).slice(-OUTPUT_CHARS_MAX)),
-    };
-    const streams = { stdout: output, stderr: output, signal: AbortSignal.timeout(USER_TASK_MS) };
-    const code = await runAsUser({ account, command }, streams).catch(({ message }: Error) => output.write(message));
-    if (code !== 0) throw setupError(`${command[0]} has failed as the user ${account.name}: ${text.trim()}`);
+    const { code, text } = await attemptAs(account, command);
+    if (code !== 0) throw setupError(`${command[0]} has failed as the user ${account.name}: ${text}`);
   }
 
   async systemdVersion(): Promise<number> {
@@ -66,16 +63,27 @@ export class System {
   }
 
   /**
-   * Returns the account of a user, after testing that this user can run `script`.
-   * @throws DisterError `DISTER_ERR_CONFIG` if the user does not exist, or cannot run the script of `dister` or `disterd`.
+   * Returns the account of a user, after testing that this user can run a program.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the user does not exist, or cannot run the program.
    */
-  async accountThatRuns(user: string, script: string): Promise<Account> {
+  async accountThatRuns(user: string, program: Program): Promise<Account> {
     const account = await this.account(user);
     if (account === undefined) throw setupError(`the user ${user} does not exist`);
-    await this.runAs(account, [process.execPath, script, "--version"]).catch(() => {
-      const programs = `${process.execPath} ${script}`;
-      throw setupError(`the user ${user} cannot run ${programs}: install Node.js and dister for all users`);
-    });
-    return account;
+    const { code, text } = await attemptAs(account, [...program, "--version"]);
+    if (code === 0) return account;
+    if (code === DAEMON_CONFIG) throw setupError(text);
+    const installed = isSea() ? "dister" : "Node.js and dister";
+    throw setupError(`the user ${user} cannot run ${program.join(" ")}: install ${installed} for all users`);
   }
+}
+
+/** Runs a small task as another user, and returns its exit code with the end of its output. */
+async function attemptAs(account: Account, command: readonly string[]): Promise<{ code: unknown; text: string }> {
+  let text = "";
+  const output = {
+    write: (part: string | Uint8Array) => (text = (text + Buffer.from(part)).slice(-OUTPUT_CHARS_MAX)),
+  };
+  const streams = { stdout: output, stderr: output, signal: AbortSignal.timeout(USER_TASK_MS) };
+  const code = await runAsUser({ account, command }, streams).catch(({ message }: Error) => output.write(message));
+  return { code, text: text.trim() };
 }

@@ -1,4 +1,5 @@
 import type { Client, ClientOptions, Watched } from "@dister/client";
+import type { Program } from "../machine/programs.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Connection } from "./connection.ts";
@@ -62,8 +63,8 @@ export interface Session {
   up(options: UpOptions): Promise<void>;
   /** Runs a command of `disterd` on a stopped node or a file. */
   daemon(args: readonly string[]): Promise<void>;
-  /** Returns the path of the script of `disterd`. */
-  daemonScript(): string;
+  /** Returns the words that start `disterd`. */
+  daemonProgram(): Program;
   show(reply: Reply): void;
 }
 

@@ -34,7 +34,7 @@ export function addSetup(program: Command, session: Session, applications: Appli
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
     .action(async (options: InitOptions) => {
       const { init } = await import("./init.ts");
-      session.show(await init(options, io, session.daemonScript(), applications));
+      session.show(await init(options, io, session.daemonProgram(), applications));
     });
   program
     .command("invite")
@@ -85,7 +85,7 @@ export function addSetup(program: Command, session: Session, applications: Appli
       const isOptional = given === undefined && hasNode(options, io);
       const line = isArgument ? given : await readSecretInput("the join token", io, { isOptional });
       const token = line.trim().replace(/^dister join (<<< )?/, "");
-      session.show(await join({ ...options, token }, io, session.daemonScript(), applications));
+      session.show(await join({ ...options, token }, io, session.daemonProgram(), applications));
     });
   withWait(program.command("leave"))
     .description("Drain this machine, take it out of its cluster, and delete its node")

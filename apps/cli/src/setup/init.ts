@@ -18,6 +18,7 @@ import { systemRng } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { portsFrom } from "../machine/config-changes.ts";
 import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";
+import type { Program } from "../machine/programs.ts";
 import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -35,10 +36,10 @@ export interface InitOptions extends MachineOptions {
 }
 
 /** Makes this machine the first server of a cluster with TLS and tokens. Each step is skipped if an earlier attempt has done it. */
-export async function init(options: InitOptions, io: Io, script: string, applications: Applications): Promise<Reply> {
+export async function init(options: InitOptions, io: Io, daemon: Program, applications: Applications): Promise<Reply> {
   const isNew = new Machine(options, io).config === undefined;
   const machine = new Machine(isNew ? { ...options, address: options.address ?? onlyAddress() } : options, io);
-  const service = await Service.open(machine, script, io);
+  const service = await Service.open(machine, daemon, io);
   if (isNew) {
     const address = machine.address!;
     const { group = DEFAULT_GROUP, basePort = DEFAULT_PORTS.raft } = options;

@@ -14,6 +14,7 @@ import { type RoleName, tokenIdOf } from "@dister/types/internal";
 import { exists, readText } from "../files/files.ts";
 import type { ServerAddress } from "../machine/config-changes.ts";
 import { asideSuffix, Machine, type MachineOptions, setupError } from "../machine/machine.ts";
+import type { Program } from "../machine/programs.ts";
 import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -37,9 +38,9 @@ export const JOINED_MIN_NODE = 3;
  * Makes this machine a node of the cluster that has issued the join token. The command can be repeated after any failure, and to
  * give the node another address or other ports.
  */
-export async function join(options: JoinOptions, io: Io, script: string, applications: Applications): Promise<Reply> {
+export async function join(options: JoinOptions, io: Io, daemon: Program, applications: Applications): Promise<Reply> {
   const setUp = hasNode(options, io) ? updateNode : createNode;
-  const { machine, service } = await setUp(options, io, script, applications);
+  const { machine, service } = await setUp(options, io, daemon, applications);
   const { name, paths } = machine;
   const role = machine.config?.Role ?? "server";
   await service.start();
@@ -57,14 +58,14 @@ export function hasNode(options: MachineOptions, io: Io): boolean {
   return new Machine(options, io).config !== undefined;
 }
 
-async function createNode(options: JoinOptions, io: Io, script: string) {
+async function createNode(options: JoinOptions, io: Io, daemon: Program) {
   const token = parseJoinToken(options.token);
   const nodeToken = earlierNodeToken(new Machine(options, io)) ?? newNodeToken();
   // End a generated name with a part of the node's token id, and not with the host name, which machines from one image can share.
   // The token id stays the same when a join is repeated.
   const generated = token.prefix && token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase();
   const machine = new Machine({ ...options, name: options.name ?? token.name ?? generated }, io);
-  const service = await Service.open(machine, script, io);
+  const service = await Service.open(machine, daemon, io);
   const role = options.role ?? token.role;
   await machine.prepare(role, new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
   const { group, servers } = await getCredentials(machine, { ...token, role }, nodeToken);
@@ -78,10 +79,10 @@ function earlierNodeToken({ paths }: Machine): string | undefined {
   return exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : undefined;
 }
 
-async function updateNode(options: JoinOptions, io: Io, script: string, applications: Applications) {
+async function updateNode(options: JoinOptions, io: Io, daemon: Program, applications: Applications) {
   const token = options.token === "" ? undefined : parseJoinToken(options.token);
   const machine = new Machine({ ...options, name: options.name ?? token?.name }, io);
-  const service = await Service.open(machine, script, io);
+  const service = await Service.open(machine, daemon, io);
   if (token !== undefined && fingerprintOf(readText(machine.paths.ca)) !== token.authority) {
     throw setupError(
       `this machine already has a node, and its CA is not the one that the token names; nothing was changed\n${machine.howToStartOver}`,

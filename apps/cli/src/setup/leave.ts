@@ -8,6 +8,7 @@ import { onDisk } from "@dister/types/internal/files";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
 import { exists, readText } from "../files/files.ts";
 import { asideSuffix, Machine, setupError } from "../machine/machine.ts";
+import { daemonProgram } from "../machine/programs.ts";
 import { hasSystemd, System } from "../machine/system.ts";
 import { noteAcknowledgments } from "../service/instances.ts";
 import type { Applications } from "../session/applications.ts";
@@ -37,7 +38,7 @@ export async function leave(options: LeaveOptions, io: Io, applications: Applica
   const action = suffix === undefined ? "delete" : "move aside";
   if (!options.yes)
     await confirm(`Take ${name} out of its cluster, and ${action} its data, its secrets, and its configuration?`, io);
-  const service = new Service(machine, "", io.env);
+  const service = new Service(machine, daemonProgram(), io.env);
   const hasLeft = exists(paths.revokedToken) && !exists(paths.nodeToken);
   if (!hasLeft && !options.force) {
     await using client = service.connect(readText(paths.nodeToken).trim());

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { closeSync, createReadStream, fstatSync, openSync } from "node:fs";
+import { closeSync, createReadStream, fstatSync, openSync, realpathSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@dister/client";
@@ -7,11 +7,11 @@ import { REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/files";
 import { exists } from "../files/files.ts";
 import type { Account } from "../machine/as-user.ts";
-import { lastingPath } from "../machine/lasting-path.ts";
 import { processesWith } from "../machine/linux-process.ts";
 import { type Machine, setupError } from "../machine/machine.ts";
+import { assertLastingExecutable, lastingProgram, type Program } from "../machine/programs.ts";
 import { hasSystemd, System } from "../machine/system.ts";
-import { USER, unitText } from "../machine/unit.ts";
+import { commandLine, USER, unitText } from "../machine/unit.ts";
 import type { Io } from "../terminal/io.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
@@ -32,7 +32,7 @@ const POLL_MS = 100;
 /** Starts and stops `disterd` on this machine, as a systemd unit or else as a background process. */
 export class Service {
   readonly #machine: Machine;
-  readonly #script: string;
+  readonly #daemon: Program;
   readonly #system: System;
   readonly #hasSystemd: boolean;
   #account: Account | undefined;
@@ -46,16 +46,16 @@ export class Service {
    * For a system service, creates the user that runs `disterd`, unless that user exists.
    * @throws DisterError `DISTER_ERR_CONFIG` if that user cannot run `disterd`.
    */
-  static async open(machine: Machine, script: string, { env }: Pick<Io, "env">): Promise<Service> {
-    const service = new Service(machine, script, env);
+  static async open(machine: Machine, daemon: Program, { env }: Pick<Io, "env">): Promise<Service> {
+    const service = new Service(machine, daemon, env);
+    if (service.#hasSystemd) assertLastingExecutable();
     if (machine.isSystem) await service.#ensureUser();
     return service;
   }
 
-  /** @param script - the path of the `disterd` script; only {@link start} needs it. */
-  constructor(machine: Machine, script: string, env: Io["env"]) {
+  constructor(machine: Machine, daemon: Program, env: Io["env"]) {
     this.#machine = machine;
-    this.#script = script;
+    this.#daemon = daemon;
     this.#system = new System(env);
     this.#hasSystemd = machine.isSystem && hasSystemd();
   }
@@ -78,9 +78,7 @@ export class Service {
    */
   async start(): Promise<void> {
     const machine = this.#machine;
-    const node = lastingPath("node", process.execPath, this.#system);
-    const script = lastingPath("disterd", this.#script, this.#system);
-    const command = [node, script, "--cfg", machine.paths.config];
+    const command = [...lastingProgram(this.#daemon, "disterd", this.#system), "--cfg", machine.paths.config];
     await machine.publishNodeKey();
     if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
       const version = this.#hasSystemd ? await this.#system.systemdVersion() : undefined;
@@ -88,6 +86,7 @@ export class Service {
     }
     if (this.#hasSystemd) {
       await this.#system.run("systemctl", ["daemon-reload"]);
+      await this.#reportOtherProgram(command);
       await this.#system.run("systemctl", ["enable", "--now", "disterd"]).catch(async ({ message }: Error) => {
         throw await this.#startError(message);
       });
@@ -165,6 +164,17 @@ export class Service {
     return (await this.#health())?.reason === null;
   }
 
+  /** Says how to move a unit that starts another Node.js or another executable. Its operator may have changed it, so it stays as it is. */
+  async #reportOtherProgram(command: readonly string[]): Promise<void> {
+    const [, file] = /^\{ path=(\/.*?) ; /.exec(await this.#system.unitProperty("disterd", "ExecStart")) ?? [];
+    if (file === undefined || (exists(file) && realpathSync(file) === process.execPath)) return;
+    this.#machine.report(
+      `disterd.service starts ${file}. To move the unit to this program, replace its line ExecStart in ${UNIT_PATH} with\n` +
+        `  ExecStart=${commandLine(command)}\n` +
+        "and then run: systemctl daemon-reload && systemctl restart disterd",
+    );
+  }
+
   async #answers(): Promise<boolean> {
     return (await this.#health()) !== undefined;
   }
@@ -225,6 +235,6 @@ export class Service {
       await this.#system.run("useradd", ["--system", "--home-dir", home, "--shell", "/usr/sbin/nologin", USER]);
       this.#machine.report(`created the user ${USER}`);
     }
-    this.#account = await this.#system.accountThatRuns(USER, this.#script);
+    this.#account = await this.#system.accountThatRuns(USER, this.#daemon);
   }
 }

@@ -2,6 +2,7 @@ import { execFile, spawn } from "node:child_process";
 import { userInfo } from "node:os";
 import { isatty } from "node:tty";
 import { promisify } from "node:util";
+import { cliProgram } from "../machine/programs.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
@@ -25,7 +26,8 @@ export async function repeatWithSudo(
       alternative,
       `${alternative ? "Or repeat" : "Repeat"} it with sudo.`,
     );
-  const script = process.argv[1]!;
+  // The script or the executable, which is what a rule of sudo names.
+  const script = cliProgram().at(-1)!;
   const words = [...(isatty(0) ? [] : ["-n"]), "-u", user, "--", script];
   // The exit code of sudo does not say whether sudo or the command has failed.
   if (!isatty(0)) {

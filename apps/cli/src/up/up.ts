@@ -9,12 +9,12 @@ import { lightFetch } from "@dister/client/internal";
 import { localNodeKeyPath } from "@dister/model/access";
 import { DisterError } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
+import type { Program } from "../machine/programs.ts";
 import type { UpOptions } from "../session/session.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { type Io, onEnding } from "../terminal/io.ts";
 import { type Reply, showReply, warn } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
-import { daemonScript } from "./daemon-script.ts";
 
 /** Distance between the first ports of two nodes. */
 const PORT_STEP = 10;
@@ -48,7 +48,7 @@ interface LocalNode {
  * Runs a cluster on this machine until a signal arrives, and restarts nodes that end.
  * @throws DisterError `DISTER_ERR_STOPPED` if a node ends before the cluster is ready; all nodes are then stopped.
  */
-export async function up(options: UpOptions, io: Io, daemon?: string): Promise<ExitCode> {
+export async function up(options: UpOptions, io: Io, daemon: Program): Promise<ExitCode> {
   const { json = false } = options;
   const output = json ? io.stderr : (io.stdoutLog ?? io.stdout);
   const ending = new AbortController();
@@ -57,7 +57,6 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   for (const path of nodes.map(({ ports }) => localNodeKeyPath(ports.api)).filter(existsSync)) {
     warn(io, `clients accept only the installed node at that port, because ${path} exists. Choose another --base-port`);
   }
-  const script = daemon ?? daemonScript();
   const endListening = onEnding(io, () => ending.abort());
   let isReady = false;
   const show = (node: LocalNode, line: LogLine): void => {
@@ -72,7 +71,7 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const runs = nodes.map(async (node) => {
     while (!signal.aborted && node !== opener && opener?.isStarted === false) await pause(READY_POLL_MS, signal);
     while (!signal.aborted) {
-      const result = await runDaemon(node, { script, env: io.env, show, signal });
+      const result = await runDaemon(node, { daemon, env: io.env, show, signal });
       if (signal.aborted) return;
       if (!isReady) {
         const message = `${node.name} ended before the cluster was ready: ${result}. Its output is above, and the data of the cluster is in ${options.data}`;
@@ -135,7 +134,7 @@ interface LogLine {
 }
 
 interface DaemonContext {
-  readonly script: string;
+  readonly daemon: Program;
   readonly env: Io["env"];
   readonly show: (node: LocalNode, line: LogLine) => void;
   readonly signal: AbortSignal;
@@ -152,11 +151,11 @@ function newsOf({ name, pid }: LocalNode, { event, self, text }: LogLine): strin
 }
 
 /** Runs `disterd` until it ends or `signal` aborts; resolves with its exit code or signal, as text. */
-function runDaemon(node: LocalNode, { script, env, show, signal }: DaemonContext): Promise<string> {
+function runDaemon(node: LocalNode, { daemon, env, show, signal }: DaemonContext): Promise<string> {
   mkdirSync(node.directory, { recursive: true, mode: 0o700 });
   // Detached, so that Ctrl-C reaches only `up`. The IPC channel closes when `up` ends, even if it is killed, and the daemon
   // then stops. Its own working directory keeps it from reading another dister.json.
-  const child = spawn(process.execPath, [script, ...node.args], {
+  const child = spawn(daemon[0], [...daemon.slice(1), ...node.args], {
     cwd: node.directory,
     env: { ...env },
     detached: true,

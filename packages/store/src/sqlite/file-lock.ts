@@ -2,7 +2,7 @@ import { closeSync, openSync, readFileSync, statSync } from "node:fs";
 import { DisterError } from "@dister/types";
 import { checkString } from "@dister/types/internal/arguments";
 import { diskError } from "@dister/types/internal/files";
-import { type Database, MEMORY_PATH, openExclusively } from "./database.ts";
+import { type Database, openExclusively } from "./database.ts";
 import { databaseError } from "./database-error.ts";
 import { FILE_MODE } from "./database-file.ts";
 import { assertInstalled } from "./installation.ts";
@@ -20,8 +20,7 @@ const PENDING_BYTE = 0x4000_0000;
  */
 export function takeFileLock(path: string): () => void {
   checkString("path", path);
-  // A lock needs no thread, just as a database in memory.
-  assertInstalled(MEMORY_PATH);
+  assertInstalled();
   makeEmptyFile(path);
   let database: Database;
   try {

@@ -4,18 +4,26 @@ import { MEMORY_PATH } from "./database.ts";
 import { loadDriver, workerFile } from "./driver.ts";
 
 /**
- * Throws if this process cannot use a database at `path`. An old Node.js would crash without a message, and a bundle would accept
- * entries that it can never save.
+ * Loads SQLite, and throws if this process cannot use a database at `path`. A bundle would accept entries that it can never save.
+ * @param path - default: a database in memory, which needs no thread.
  * @throws DisterError `DISTER_ERR_CONFIG`.
  */
-export function assertInstalled(path: string): void {
+export function assertInstalled(path: string = MEMORY_PATH): void {
   assertNodeVersion(process.versions.node, "@dister/store");
   try {
-    loadDriver();
+    const Driver = loadDriver();
+    // The driver loads its addon with the first database.
+    new Driver(MEMORY_PATH).close();
   } catch (cause) {
-    throw missing("the package better-sqlite3", cause);
+    const error = cause as NodeJS.ErrnoException;
+    throw error.code === "ERR_DLOPEN_FAILED" ? unfitAddon(error) : missing("the package better-sqlite3", cause);
   }
   if (path !== MEMORY_PATH && workerFile() === undefined) throw missing("its file persist-worker.js");
+}
+
+function unfitAddon(cause: Error): DisterError {
+  const message = `this machine cannot load SQLite, which needs glibc 2.34 or newer on Linux: ${cause.message}`;
+  return new DisterError("DISTER_ERR_CONFIG", {}, { message, cause });
 }
 
 function missing(what: string, cause?: unknown): DisterError {

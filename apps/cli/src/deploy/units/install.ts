@@ -14,9 +14,9 @@ import { keyFiles, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
 import type { Account } from "../../machine/as-user.ts";
-import { lastingPath } from "../../machine/lasting-path.ts";
 import { assertUsable, currentDirectory } from "../../machine/linux-process.ts";
 import { setupError } from "../../machine/machine.ts";
+import { assertLastingExecutable, cliProgram, lastingProgram } from "../../machine/programs.ts";
 import { clientName, type GlobalOptions } from "../../session/connection.ts";
 import type { Io } from "../../terminal/io.ts";
 import type { Reply } from "../../terminal/output.ts";
@@ -73,7 +73,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
     { here: currentDirectory(io), stored: current?.settings, earlierBase: earlier[0]?.baseDir },
   );
   const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir));
-  const account = await system.accountThatRuns(user, process.argv[1]!);
+  const account = await system.accountThatRuns(user, cliProgram());
   const checked = { request, plan, account };
   const others = await checkUnits(installed, checked);
   const keys = [...ownKeys([service], {}), ...ownKeys([service], io.env), ...(input?.keys ?? [])];
@@ -130,6 +130,7 @@ export async function uninstall(
 }
 
 function assertInstallable({ urls }: RunService, { env }: Io): void {
+  assertLastingExecutable();
   if (process.argv[1]!.includes("/_npx/"))
     throw setupError("a systemd unit cannot run dister from the cache of npx: install dister globally");
   const isRemoteHttps = (url: string): boolean => url.startsWith("https:") && !isLoopback(new URL(url).hostname);
@@ -225,9 +226,9 @@ function unitOf(type: string, { request, plan, account }: Checked, io: Io) {
     ...(stateDir ? [`--state-dir=${stateDir}`] : []),
     "--installed",
   ];
-  const node = lastingPath("node", process.execPath, io);
+  const program = lastingProgram(cliProgram(), "dister", io);
   // sudo replaces the PATH, which can then lack the directory of `node` and `npm`.
-  const directories = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(node)]);
+  const directories = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(program[0])]);
   const insecure = io.env["DISTER_INSECURE"];
   return {
     service,
@@ -238,7 +239,7 @@ function unitOf(type: string, { request, plan, account }: Checked, io: Io) {
     caFile: absolute(io.env["DISTER_CA_FILE"]),
     baseDir,
     stateDir,
-    command: [node, process.argv[1]!, "run", service, ...options],
+    command: [...program, "run", service, ...options],
     environment: { PATH: [...directories].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
     port: isListener ? listen?.port : undefined,
   };

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { onDisk } from "@dister/types/internal/files";
 import { exists, readText } from "../../files/files.ts";
 import { runAsUser, runOnTerminal } from "../../machine/as-user.ts";
+import { cliProgram } from "../../machine/programs.ts";
 import { isRoot, System } from "../../machine/system.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError, refused } from "../../terminal/failure.ts";
@@ -75,7 +76,7 @@ export async function repeatAsUserOf(
     ...Object.fromEntries(Object.entries(passed).filter((pair): pair is [string, string] => Boolean(pair[1]))),
     ...job.env,
   };
-  const command = { account, env, command: [process.execPath, process.argv[1]!, ...job.args] };
+  const command = { account, env, command: [...cliProgram(), ...job.args] };
   const { stdout, stderr, outputLost } = io;
   const streams = { stdout, stderr, ...(outputLost && { outputLost }), onSignal: io.onSignal.bind(io) };
   if (!job.isInteractive) return await runAsUser(command, streams);

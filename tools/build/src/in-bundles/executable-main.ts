@@ -1,0 +1,17 @@
+// Runs first in the executable, whose files are those of the package `dister`. It chooses one of the two programs.
+
+import { readFileSync } from "node:fs";
+import { join, parse } from "node:path";
+
+const [first] = process.argv.slice(2);
+if (first === "--licenses") {
+  // The reader, for example `head`, may close the pipe.
+  process.stdout.on("error", () => {}).write(readFileSync(join(__dirname, "LICENSES.txt")));
+} else if (parse(process.argv0).name === "disterd") {
+  require("./bin/disterd.js");
+} else if (first === "disterd") {
+  process.argv.splice(2, 1);
+  require("./bin/disterd.js");
+} else {
+  require("./bin/dister.js");
+}

@@ -12,7 +12,7 @@ import { canBootMachines, installPackages, Network, type SystemdMachine } from "
 
 const [INSTALL] = /^install .*\n^ln .*$/m.exec(readFileSync(join(ROOT, "docs/guides/install.md"), "utf8"))!;
 const SITE = `service: site
-cwd: /srv
+cwd: /srv/site
 soak: 6s
 strategy: rolling
 processes:
@@ -63,7 +63,7 @@ test.skipIf(!canBootMachines())(
     expect(await first.sh("curl -fsk https://127.0.0.1:4168/ui/")).toContain("<html");
 
     first.write("/root/dister.yaml", SITE);
-    first.write("/srv/index.html", "hello");
+    first.write("/srv/site/index.html", "hello");
     await first.sh(
       "cd; useradd --create-home site; dister deploy site v1; dister run site --install --user site --listen 3000",
     );
@@ -85,9 +85,9 @@ test.skipIf(!canBootMachines())(
 
     await Promise.all(machines.map((machine) => machine.reboot()));
     await eventually(() => first.sh("dister status"));
-    expect(await first.sh("dister kv get color; dister kv get upgraded; dister kv get large | tail -n 1")).toBe(
-      "ultramarine\nthird\n70",
-    );
+    expect(
+      await first.sh("dister kv get color; dister kv get upgraded; dister kv get large | grep . | tail -n 1"),
+    ).toBe("ultramarine\nthird\n70");
     expect(await eventually(() => first.sh("curl -fsS 127.0.0.1:3000"))).toBe("hello");
     for (const machine of machines) expect(await machine.sh("systemctl show --value -p NRestarts disterd")).toBe("0");
   },

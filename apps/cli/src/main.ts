@@ -1,7 +1,7 @@
 import { fstatSync, writeFileSync, writeSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { isSea } from "node:sea";
-import { keepDebuggerClosed, keepTicksFast } from "@dister/daemon/internal";
+import { keepDebuggerClosed } from "@dister/daemon/internal";
 import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
 import { run } from "./run.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";
@@ -69,7 +69,6 @@ process.once("beforeExit", () => {
   if (isDone) process.exitCode = EXIT.outputLost;
 });
 keepDebuggerClosed();
-keepTicksFast();
 // Scripts that rotate logs send this signal too. By default, it would end the process without a word.
 process.on("SIGUSR2", () => {});
 

@@ -13,7 +13,6 @@ import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { keepDebuggerClosed } from "./process/keep-debugger-closed.ts";
 import { keepHeapSmall, letYoungHeapGrow } from "./process/keep-heap-small.ts";
-import { keepTicksFast } from "./process/keep-ticks-fast.ts";
 import { shrinkHeap } from "./process/shrink-heap.ts";
 import { VERSION } from "./version.ts";
 
@@ -23,7 +22,6 @@ const SLOW_STOP = `the stop did not finish within ${STOP_MS / 1_000} s. No ackno
 
 async function main(): Promise<void> {
   keepDebuggerClosed();
-  keepTicksFast();
   // This comes before `--version`, with which `dister init` tests the machine before it changes anything.
   assertInstalled();
   // A blocked disk occupies up to six threads of the pool, whose default size is four. Name lookups get at most half of the pool:
@@ -39,7 +37,7 @@ async function main(): Promise<void> {
     process.exitCode = await runOffline(command, line);
     return;
   }
-  keepHeapSmall({ growthPercent: 50, deadBufferMib: 32 });
+  keepHeapSmall({ growthPercent: 50 });
   const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });

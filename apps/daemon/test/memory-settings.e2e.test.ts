@@ -14,7 +14,7 @@ const { createNode } = await import("@dister/daemon");
 const node = await createNode({ SavePath: process.argv[1], Ports: { raft: 0, repl: 0, api: 0 } });
 printSettings();
 await node.stop();
-(await import("@dister/daemon/internal")).keepHeapSmall({ growthPercent: 50, deadBufferMib: 32 });
+(await import("@dister/daemon/internal")).keepHeapSmall({ growthPercent: 50 });
 printSettings();
 `;
 
@@ -39,7 +39,7 @@ function printSize() {
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
   console.log(Math.round((young.space_used_size + young.space_available_size) / 2 ** 20));
 }
-keepHeapSmall({ growthPercent: 50, deadBufferMib: 32 });
+keepHeapSmall({ growthPercent: 50 });
 shrinkHeap();
 printSize();
 letYoungHeapGrow();
@@ -57,22 +57,28 @@ test("under load, the young generation of the heap grows to 4 MiB, and no furthe
   expect(stdout).toBe("1\n4\n");
 });
 
-/** Drops 256 MiB of buffers, and prints the most MiB that they have occupied. */
+/** Drops 128 MiB of buffers, one MiB in each turn, and prints the most MiB that they have occupied. */
 const COPYING = `
+import { mock } from "node:test";
 import { keepHeapSmall } from "../src/process/keep-heap-small.ts";
-keepHeapSmall({ growthPercent: 25, deadBufferMib: 8 });
+import { freeDeadBuffers } from "../src/process/shrink-heap.ts";
+mock.timers.enable({ apis: ["setTimeout"] });
+keepHeapSmall({ growthPercent: 25 });
 gc();
+freeDeadBuffers(8);
 const before = process.memoryUsage().arrayBuffers;
 let peak = 0;
-for (let count = 0; count < 1_024; count++) {
-  Buffer.allocUnsafeSlow(256 * 1_024);
+for (let count = 0; count < 128; count++) {
+  Buffer.allocUnsafeSlow(2 ** 20);
   peak = Math.max(peak, process.memoryUsage().arrayBuffers - before);
+  mock.timers.tick(count === 0 ? 200 : 5);
 }
 console.log(peak / 2 ** 20);
 `;
 
-test.runIf(process.versions.node.startsWith("24."))("dead buffers are freed at the size that is set", async () => {
+test("dead buffers are freed at the size that is set", async () => {
   const args = ["--expose-gc", "--input-type=module", "--eval", COPYING];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
-  expect(Number(stdout)).toBeCloseTo(8, 0);
+  expect(Number(stdout)).toBeGreaterThan(7);
+  expect(Number(stdout)).toBeLessThan(10);
 });

@@ -7,11 +7,6 @@ const YOUNG_GROWS_BELOW_BYTES = 3 * 1024 * 1024;
 export interface HeapSettings {
   /** How much the heap can grow between two full collections. */
   readonly growthPercent: number;
-  /**
-   * How many MiB of dead buffers can gather before a collection; a multiple of 4. It takes effect only in Node.js 24, whose default
-   * is above 64. Node.js 22 always has 32.
-   */
-  readonly deadBufferMib: number;
 }
 
 /**
@@ -19,17 +14,14 @@ export interface HeapSettings {
  * Unlike a limit on the heap, this can never end the process. It changes the whole process, so an embedded node does not call it.
  * Smaller settings cost more CPU time.
  */
-export function keepHeapSmall({ growthPercent, deadBufferMib }: HeapSettings): void {
+export function keepHeapSmall({ growthPercent }: HeapSettings): void {
   setFlagsFromString("--semi-space-growth-factor=1");
   // Other threads cost more than they save in a young generation of this size.
   setFlagsFromString("--no-parallel-scavenge");
   setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
   // On a busy machine, the thread that frees dead buffers falls behind.
   setFlagsFromString("--no-concurrent-array-buffer-sweeping");
-  // V8 collects when the new buffers have reached four times this capacity. Later versions lack the flag.
-  if (process.versions.node.startsWith("24."))
-    setFlagsFromString(`--scavenger-max-new-space-capacity-mb=${deadBufferMib / 4}`);
-  // A small buffer that lasts keeps its whole block of the pool in memory, and newer versions of Node.js have blocks of 64 KiB.
+  // A small buffer that lasts keeps its whole block of the pool in memory, and by default a block has 64 KiB.
   Buffer.poolSize = 8 * 1024;
 }
 

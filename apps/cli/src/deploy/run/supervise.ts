@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import type { Client } from "@dister/client";
-import { keepHeapSmall, shrinkHeap } from "@dister/daemon/internal";
+import { freeDeadBuffers, keepHeapSmall, shrinkHeap } from "@dister/daemon/internal";
 import { NO_VERSION } from "@dister/deploy/internal/browser";
 import {
   DEFAULT_DRAIN_TIMEOUT_MS,
@@ -80,7 +80,8 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
   // Each byte that passes through the proxy leaves a dead buffer behind.
-  keepHeapSmall({ growthPercent: 25, deadBufferMib: 8 });
+  keepHeapSmall({ growthPercent: 25 });
+  freeDeadBuffers(8);
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _watchdog = startWatchdog(io.env, log);

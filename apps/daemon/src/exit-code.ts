@@ -44,7 +44,6 @@ export function exitCodeOf(error: unknown): number {
     case "DISTER_ERR_LOG_CORRUPT":
     case "DISTER_ERR_ENTRY":
     case "DISTER_ERR_NEWER":
-    case "DISTER_ERR_OLDER":
       return EXIT.data;
     default:
       return EXIT.failed;

@@ -11,7 +11,7 @@ import { checkOptions, type StoreOptions } from "./store-arguments.ts";
  * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
  * @throws DisterError `DISTER_ERR_INVALID`; `DISTER_ERR_LOCKED` if the file is already open, here or in another process;
  *   `DISTER_ERR_CONFIG` on an unsupported Node.js or inside a bundle; `DISTER_ERR_DAMAGED`; `DISTER_ERR_STORE` for a foreign
- *   database; `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
+ *   database; `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
  * @example
  * ```js
  * await using store = await openStore({ path: "state.db" });

@@ -267,7 +267,7 @@ describe("protocol versions", () => {
     await until(() => old.closed, "closed");
     expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 5, 5]]);
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*an older release.*versions 4 to 4, this node 5 to 5.*dister kv export/,
+      /refused.*an older release.*versions 4 to 4, this node 5 to 5/,
     );
   });
 

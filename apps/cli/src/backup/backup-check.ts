@@ -17,7 +17,7 @@ export class BackupCheck {
 
   /**
    * Adds the next bytes of the backup file to the verification.
-   * @throws DisterError `DISTER_ERR_SNAPSHOT` if the file is not a backup; `DISTER_ERR_OLDER` or `DISTER_ERR_NEWER` if it has the
+   * @throws DisterError `DISTER_ERR_SNAPSHOT` if the file is not a backup; `DISTER_ERR_NEWER` if it has the
    * format of another release.
    */
   add(chunk: Uint8Array): void {

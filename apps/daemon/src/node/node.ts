@@ -111,7 +111,7 @@ export interface CreateNodeOptions extends ConfigInput {
 /**
  * Runs a node in this process. A standalone node serves requests as soon as this resolves; others need their peers first.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
- * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`, `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
+ * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`, `DISTER_ERR_NEWER`.
  * Everything is closed after an error.
  * An error about damaged data contains `details.leader` if the cluster works without this node, which can then join again with an
  * empty directory.

@@ -99,7 +99,7 @@ export class IdentityFile {
   /**
    * Reads the identity of a data directory, or creates one.
    * @throws DisterError `DISTER_ERR_IDENTITY` if the directory belongs to another group or the file is not readable;
-   *   `DISTER_ERR_OLDER` or `DISTER_ERR_NEWER` if it has the format of another release.
+   *   `DISTER_ERR_NEWER` if it has the format of another release.
    */
   static open(options: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string }): IdentityFile {
     checkOpenOptions("options", options);
@@ -350,7 +350,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;
   } catch (cause) {
-    if (isDisterError(cause, "DISTER_ERR_OLDER") || isDisterError(cause, "DISTER_ERR_NEWER")) throw cause;
+    if (isDisterError(cause, "DISTER_ERR_NEWER")) throw cause;
     const wayOut =
       "if it is damaged, move the data aside (`dister node reset` does that for a node of dister), and let the node join as a new member";
     throw new DisterError(

@@ -48,7 +48,7 @@ export function backupHeadLength(bytes: Buffer): number | undefined {
 
 /**
  * Decodes a complete head.
- * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_NEWER`.
  */
 export function decodeBackupHead(bytes: Buffer): { head: BackupHead; membership: Membership } {
   const crcAt = bytes.length - CRC_BYTES;

@@ -42,7 +42,7 @@ export function isEmpty(db: Database): boolean {
 
 /**
  * Verifies that a database belongs to dister and has this format; changes nothing.
- * @throws DisterError `DISTER_ERR_STORE`, `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
+ * @throws DisterError `DISTER_ERR_STORE`, `DISTER_ERR_NEWER`.
  */
 export function checkFormat(db: Database): void {
   if (numberOf(db, "application_id") !== APPLICATION_ID) throw unusable(db, "not a dister database");

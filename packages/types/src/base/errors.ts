@@ -144,10 +144,6 @@ export const ERRORS = Object.freeze({
   ),
   DISTER_ERR_DISK: fault(500, "{operation} of {path} failed: {reason}"),
   DISTER_ERR_DAMAGED: fault(500, "{path} is damaged: {reason}"),
-  DISTER_ERR_OLDER: rejected(
-    500,
-    "{what} is that of an older release of dister: it has version {got}, and this release reads only version {supported}. Start a new cluster with empty data directories. To keep your keys, export them with the older release (`dister kv export`, or `dister snapshot keys` for a backup), and run `dister kv import` in the new cluster",
-  ),
   DISTER_ERR_NEWER: rejected(
     500,
     "{what} needs a newer release of dister: it has version {got}, and this release supports up to version {supported}",
@@ -301,10 +297,11 @@ export function assertNotNewer(what: string, versions: { readonly got: number; r
 }
 
 /**
- * Like {@link assertNotNewer}, for a format of which an older version exists that this release cannot read.
- * @throws DisterError `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
+ * Like {@link assertNotNewer}, but also refuses a lower version, which no release has written.
+ * @throws DisterError `DISTER_ERR_NEWER`.
  */
 export function assertFormat(what: string, versions: { readonly got: number; readonly supported: number }): void {
-  if (versions.got < versions.supported) throw new DisterError("DISTER_ERR_OLDER", { what, ...versions });
   assertNotNewer(what, versions);
+  const message = `${what} is unknown: it has version ${versions.got}, and this release reads version ${versions.supported}`;
+  if (versions.got < versions.supported) throw new DisterError("DISTER_ERR_NEWER", { what, ...versions }, { message });
 }

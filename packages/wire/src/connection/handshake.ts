@@ -241,10 +241,7 @@ function hasClientCredentials(connection: Connection, side: HandshakeSide, crede
 function checkVersion(own: Preface, theirs: Preface, peer: string): void {
   if (commonVersion(own, theirs) !== undefined) return;
   const versions = `it supports protocol versions ${theirs.versionMin} to ${theirs.versionMax}, this node ${own.versionMin} to ${own.versionMax}`;
-  if (theirs.versionMin > own.versionMax) throw refused(peer, `it is a newer release: ${versions}`);
-  const advice =
-    "a cluster from before 0.6.0 cannot be upgraded, so move its keys to a new one with `dister kv export` and `dister kv import`";
-  throw refused(peer, `it is an older release: ${versions}; ${advice}`);
+  throw refused(peer, `it is ${theirs.versionMin > own.versionMax ? "a newer" : "an older"} release: ${versions}`);
 }
 
 function secretReason(theirs: Credential): string {

@@ -78,7 +78,7 @@ export class HandshakeQueue {
       if (socket.destroyed) return;
       timer.cancel();
       waiting.timer = closeAfter(LIMITS.handshakeWaitMsMax);
-      this.#bySource.set(source, (this.#bySource.get(source) ?? new Set<Waiting>()).add(waiting));
+      this.#bySource.getOrInsertComputed(source, () => new Set<Waiting>()).add(waiting);
       this.#plan();
     });
   }

@@ -126,9 +126,8 @@ class Describer {
 
   /** Adds a schema to the components, and returns a reference to it. */
   #component(name: string, schema: object): object {
-    const earlier = this.named.get(name) ?? schema;
+    const earlier = this.named.getOrInsert(name, schema);
     invariant(isDeepStrictEqual(earlier, schema), `two different schemas are named ${name}`);
-    this.named.set(name, schema);
     return { $ref: `#/components/schemas/${name}` };
   }
 

@@ -1,28 +1,18 @@
-// The files in upgrade/refused were written by dister 0.5.0, whose formats no release reads.
-
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { inspectBackup } from "@dister/store/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { LOCK_NAME } from "../src/offline/data-directories.ts";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { DaemonCluster } from "./daemons.ts";
+import { REFUSAL, writeUnknownBackup, writeUnknownData } from "./upgrade/unknown-format.ts";
 
-const OLD = join(import.meta.dirname, "upgrade", "refused");
 const ROLES = ["server", "monitor", "client"] as const;
-const REFUSAL = /is that of an older release of dister: .*dister kv export.*dister kv import/;
 
 async function stoppedNode(role: (typeof ROLES)[number] = "server"): Promise<DaemonCluster> {
   const cluster = new DaemonCluster();
   onTestFinished(() => cluster.close());
   await cluster.addSlot(role === "server" ? { MinNode: 1 } : { Role: role, Peers: ["127.0.0.1:1"] });
   return cluster;
-}
-
-function copyOldData(directory: string): void {
-  cpSync(join(OLD, "data"), directory, { recursive: true });
-  // Every node leaves this file behind.
-  writeFileSync(join(directory, LOCK_NAME), "");
 }
 
 /** Returns each name below a directory, with the bytes of the file. */
@@ -48,39 +38,40 @@ async function expectRefusal(
   expect(contentOf(savePath)).toEqual(before);
 }
 
-test.each(ROLES)("a %s refuses an older data directory, and changes nothing", async (role) => {
+test.each(ROLES)("a %s refuses a data directory in an unknown format, and changes nothing", async (role) => {
   const cluster = await stoppedNode(role);
-  copyOldData(cluster.dataDirectory(0));
+  writeUnknownData(cluster.dataDirectory(0));
   await expectRefusal(cluster, 65, () => cluster.run(0).ended);
 });
 
 test.each([["recover", "--yes"], ["token-reset"]])(
-  "%s refuses an older data directory, and changes nothing",
+  "%s refuses a data directory in an unknown format, and changes nothing",
   async (command, ...flags) => {
     const cluster = await stoppedNode();
-    copyOldData(cluster.dataDirectory(0));
+    writeUnknownData(cluster.dataDirectory(0));
     await expectRefusal(cluster, 1, () => cluster.offline(0, command, ...flags));
   },
 );
 
-test("an older backup is neither verified nor restored", async () => {
+test("a backup in an unknown format is neither verified nor restored", async () => {
   const cluster = await stoppedNode();
-  const backup = join(OLD, "backup");
+  const backup = join(cluster.directory, "backup");
+  writeUnknownBackup(backup);
   await expectRefusal(cluster, 1, () => cluster.offline(0, "restore", "--from", backup));
   await expect(inspectBackup(offlineParts().readFile(backup))).rejects.toThrow(REFUSAL);
 });
 
-test("a store refuses an older database, and changes nothing", async () => {
+test("a store refuses a database in an unknown format, and changes nothing", async () => {
   const directory = (await stoppedNode()).dataDirectory(0);
-  copyOldData(directory);
+  writeUnknownData(directory);
   const before = contentOf(directory);
   await expect(offlineParts().openStore(join(directory, "state.db"))).rejects.toThrow(REFUSAL);
   expect(contentOf(directory)).toEqual(expect.arrayContaining(before));
 });
 
-test("a reset moves an older data directory aside, so that the node can start anew", async () => {
+test("a reset moves a data directory in an unknown format aside, so that the node can start anew", async () => {
   const cluster = await stoppedNode();
-  copyOldData(cluster.dataDirectory(0));
+  writeUnknownData(cluster.dataDirectory(0));
   expect(await cluster.offline(0, "reset", "--yes")).toMatchObject({ code: 0 });
   cluster.run(0);
   await cluster.ready();

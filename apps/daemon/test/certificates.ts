@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createKey, publicKeyOf, replaceFile } from "@dister/certificates";
+import { createKey, publicKeyOf } from "@dister/certificates";
 import { firstAuthority, issueCredentials } from "@dister/certificates/signing";
+import { replaceFile } from "@dister/types/internal/files";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 
 const DAY_MS = 86_400_000;
@@ -27,6 +28,6 @@ export async function writeCertificate(
   const key = createKey();
   const node = { name, client, hosts: ["127.0.0.1"], publicKey: publicKeyOf(key) };
   const { cert } = await issueCredentials(JSON.parse(readFileSync(authorityFile, "utf8")), signer, node);
-  await replaceFile(join(directory, `${name}-key.pem`), key, 0o600);
-  await replaceFile(join(directory, `${name}.pem`), cert, 0o644);
+  await replaceFile(join(directory, `${name}-key.pem`), key, { mode: 0o600 });
+  await replaceFile(join(directory, `${name}.pem`), cert, { mode: 0o644 });
 }

@@ -1,8 +1,6 @@
-import { open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { DisterError } from "@dister/types";
 import type { Authority } from "@dister/types/internal";
-import { syncDirectory } from "@dister/types/internal/files";
+import { replaceFile } from "@dister/types/internal/files";
 
 /** The certificates that a node gets from a server. They do not include the node's private key, which never changes. */
 export interface Credentials {
@@ -34,36 +32,11 @@ export function serversPath({ ca }: CertificateFiles): string {
 /**
  * Replaces the certificate files of a node, durably. After a crash at any point the files still match, because a new certificate
  * includes the bridge by which the previous CA vouches for the new CA.
- * @throws DisterError `DISTER_ERR_DISK`.
+ * @throws DisterError `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
  */
 export async function saveCredentials(files: CertificateFiles, { cert, ca, authority }: Credentials): Promise<void> {
-  if (authority !== undefined) await replaceFile(authorityPath(files), `${JSON.stringify(authority)}\n`, 0o600);
-  await replaceFile(files.cert, cert, 0o644);
-  await replaceFile(files.ca, ca, 0o644);
-}
-
-/** Creates or replaces a file atomically; durable on return. @throws DisterError `DISTER_ERR_DISK`. */
-export async function replaceFile(path: string, text: string, mode: number): Promise<void> {
-  const draft = `${path}.new`;
-  try {
-    await rm(draft, { force: true });
-    await writeDurably(draft, text, mode);
-    await rename(draft, path);
-    await syncDirectory(dirname(path));
-  } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException;
-    throw new DisterError("DISTER_ERR_DISK", { operation: "write", path, reason: code ?? message }, { cause });
-  }
-}
-
-async function writeDurably(path: string, text: string, mode: number): Promise<void> {
-  const file = await open(path, "wx", mode);
-  try {
-    // Set the mode explicitly, so that the umask of an installer cannot hide the file from the user of the daemon.
-    await file.chmod(mode);
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  if (authority !== undefined)
+    await replaceFile(authorityPath(files), `${JSON.stringify(authority)}\n`, { mode: 0o600 });
+  await replaceFile(files.cert, cert, { mode: 0o644 });
+  await replaceFile(files.ca, ca, { mode: 0o644 });
 }

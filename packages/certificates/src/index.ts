@@ -6,7 +6,6 @@ export {
   authorityPath,
   type CertificateFiles,
   type Credentials,
-  replaceFile,
   saveCredentials,
   serversPath,
 } from "./files.ts";

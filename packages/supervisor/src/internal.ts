@@ -2,7 +2,6 @@
 
 export { CapturedOutput } from "./processes/output.ts";
 export { PROXY_PORTS } from "./processes/ports.ts";
-export { writeDurably } from "./processes/release-directory.ts";
 export type { RoutedRequest } from "./proxy/routed-request.ts";
 export { Router } from "./proxy/router.ts";
 export { RoutePatterns, readRequest } from "./routes/route-patterns.ts";

@@ -5,12 +5,11 @@ import { chmodSync, chownSync, mkdirSync, readdirSync, renameSync, rmdirSync, rm
 import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
-import { replaceFile } from "@dister/certificates";
 import { localNodeKeyPath } from "@dister/model/access";
 import { DisterError, type Ports } from "@dister/types";
 import { DEFAULT_PORTS, FIRST_TOKEN_FILE, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
-import { assertPrivatePath, onDisk } from "@dister/types/internal/files";
+import { assertPrivatePath, onDisk, replaceFile } from "@dister/types/internal/files";
 import { applyEdits, modify, parse } from "jsonc-parser";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
@@ -159,7 +158,7 @@ export class Machine {
   }
 
   async write(path: string, text: string, mode = 0o600): Promise<void> {
-    await replaceFile(path, `${text.trimEnd()}\n`, mode);
+    await replaceFile(path, `${text.trimEnd()}\n`, { mode });
     this.report(`wrote ${path}`);
   }
 
@@ -280,7 +279,7 @@ export class Machine {
     }
     // The operator may have hidden the file from other users.
     const { mode, uid, gid } = statSync(this.paths.config);
-    await replaceFile(this.paths.config, text, mode & 0o777);
+    await replaceFile(this.paths.config, text, { mode: mode & 0o777 });
     if (this.isSystem) onDisk("write", this.paths.config, () => chownSync(this.paths.config, uid, gid));
   }
 

@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { replaceFile } from "@dister/certificates";
 import type { Daemon } from "@dister/consul";
 import type { DnsBackend } from "@dister/dns";
 import { retry } from "@dister/model/scheduling";
@@ -10,6 +9,7 @@ import { AdapterServer } from "@dister/server/internal";
 import { type Clock, type Config, DisterError, type Logger, type Rng, type Scheduler } from "@dister/types";
 import type { HttpAdapter } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
+import { replaceFile } from "@dister/types/internal/files";
 import { dataDirectories } from "../offline/data-directories.ts";
 
 interface AdapterParts {
@@ -87,7 +87,7 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
     const path = join(dataDirectories(parts.config.SavePath).directory, "agent.json");
     const file = {
       read: async () => (existsSync(path) ? readFile(path, "utf8") : undefined),
-      write: (text: string) => replaceFile(path, text, 0o600),
+      write: (text: string) => replaceFile(path, text, { mode: 0o600 }),
     };
     const components = { ...parts, file, relay: node.relay, rules: () => node.rulesLogId };
     const relay = new KeepingRelay(components, Agent.token || undefined);

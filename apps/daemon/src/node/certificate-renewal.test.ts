@@ -94,7 +94,7 @@ test("a certificate follows a new address, and a clock that is corrected", async
 
 test("a renewal that cannot write is reported, and repeated", async () => {
   const node = await leader(first, first);
-  const obstacle = `${node.files.cert}.new`;
+  const obstacle = `${node.files.cert}.tmp`;
   mkdirSync(obstacle);
   node.day = 61;
   await until(() => node.errors > 1);

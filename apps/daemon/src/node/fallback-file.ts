@@ -1,7 +1,7 @@
 import { sign } from "node:crypto";
-import { replaceFile } from "@dister/certificates";
 import type { Logger } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
+import { replaceFile } from "@dister/types/internal/files";
 import type { KnownServer } from "./known-servers.ts";
 
 /** A server stays listed for this many updates after it is gone, because a node that is cut off loses its servers one by one. */
@@ -34,7 +34,9 @@ export class FallbackFile {
     const line = JSON.stringify({ urls: [...this.#recent.keys()].sort(), ca });
     if (this.#path === "" || line === this.#written) return;
     try {
-      await replaceFile(this.#path, `${line}\n${sign("sha256", Buffer.from(line), key).toString("base64")}\n`, 0o644);
+      await replaceFile(this.#path, `${line}\n${sign("sha256", Buffer.from(line), key).toString("base64")}\n`, {
+        mode: 0o644,
+      });
       this.#written = line;
       this.#hasWarned = false;
     } catch (error) {

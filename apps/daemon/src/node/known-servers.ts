@@ -1,7 +1,8 @@
 import { readFile } from "node:fs/promises";
-import { replaceFile, serversPath } from "@dister/certificates";
+import { serversPath } from "@dister/certificates";
 import type { Config } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
+import { replaceFile } from "@dister/types/internal/files";
 
 const SERVERS_MAX = 10;
 
@@ -49,7 +50,7 @@ export class KnownServers {
   async add(current: readonly KnownServer[]): Promise<void> {
     const earlier = this.#servers.filter((server) => !isAmong(server, current));
     const servers = [...current, ...earlier].slice(0, Math.max(SERVERS_MAX, current.length));
-    if (this.lacks(current)) await replaceFile(serversPath(this.#tls), `${JSON.stringify(servers)}\n`, 0o644);
+    if (this.lacks(current)) await replaceFile(serversPath(this.#tls), `${JSON.stringify(servers)}\n`, { mode: 0o644 });
     this.#servers = servers;
   }
 }

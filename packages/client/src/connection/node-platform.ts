@@ -3,7 +3,7 @@ import cluster from "node:cluster";
 import { randomUUID } from "node:crypto";
 import { createSocket, type SocketType } from "node:dgram";
 import { readFileSync } from "node:fs";
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import type { Agent } from "node:http";
 import { hostname, networkInterfaces } from "node:os";
 import { basename, dirname } from "node:path";
@@ -13,7 +13,7 @@ import { finished } from "node:stream";
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
 import { isDisterError } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
-import { assertPrivatePath, readPrivateFile } from "@dister/types/internal/files";
+import { assertPrivatePath, readPrivateFile, replaceFile } from "@dister/types/internal/files";
 import WebSocket from "ws";
 import type { CallParts } from "./caller.ts";
 import { FallbackTransport, type Link } from "./fallback-transport.ts";
@@ -54,7 +54,7 @@ export const platform: Platform = {
   localTrustFile,
   verifiedFetch,
   readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : readFileSync(path, "utf8")),
-  writeFile: replaceFile,
+  writeFile: writePrivately,
   // Of the characters that Windows forbids in a file name, `encodeURIComponent` leaves only the asterisk.
   ...(process.platform === "win32" && {
     fileNameOf: (text: string) => encodeURIComponent(text).replaceAll("*", "%2A"),
@@ -109,18 +109,11 @@ export function withFallback(
   return new FallbackTransport({ url: localUrl, transport }, { clock: platform.clock, servers, report });
 }
 
-async function replaceFile(path: string, text: string): Promise<void> {
+async function writePrivately(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   assertPrivatePath(dirname(path));
-  // The temporary name is unique, because several processes may share the directory.
-  const temporary = `${path}.${randomUUID()}`;
-  try {
-    await writeFile(temporary, text, { flag: "wx", mode: 0o600, flush: true });
-    await rename(temporary, path);
-  } catch (error) {
-    await rm(temporary, { force: true });
-    throw error;
-  }
+  // Several processes may share the directory.
+  await replaceFile(path, text, { mode: 0o600, isShared: true });
 }
 
 function openSocket(url: string, protocol: string, listener: SocketListener, agent: Agent | undefined): Socket {

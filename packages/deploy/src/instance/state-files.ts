@@ -6,9 +6,8 @@ import { dirname, join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
 import { processOfService, serviceOfProcess } from "@dister/model/deploys";
 import { integer, object, orNothing, parse } from "@dister/model/shape";
-import { writeDurably } from "@dister/supervisor/internal";
 import { DisterError, isDisterError } from "@dister/types";
-import { assertPrivatePath, readPrivateFile } from "@dister/types/internal/files";
+import { assertPrivatePath, readPrivateFile, replaceFile } from "@dister/types/internal/files";
 import { systemClock } from "@dister/types/system";
 import { ORDER, type Order } from "./local-state.ts";
 import { FORMAT, fileText, parseRunState, type RunState, StateKeeper } from "./state-keeper.ts";
@@ -112,7 +111,7 @@ function orderPath(path: string): string {
 async function writePrivately(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   assertPrivatePath(dirname(path));
-  await writeDurably(path, text, 0o600);
+  await replaceFile(path, text, { mode: 0o600 });
 }
 
 function namesIn(directory: string): string[] {

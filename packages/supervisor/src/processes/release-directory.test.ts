@@ -1,17 +1,8 @@
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { hasProc } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { specOf, temporaryDirectory } from "../../test/launching.ts";
-import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
+import { ReleaseDirectory } from "./release-directory.ts";
 
 function setUp() {
   const path = temporaryDirectory();
@@ -54,12 +45,4 @@ test("each release has its own lock, whatever the path to it", async () => {
   using _held = await directory.tryLock();
   expect(await isFree(new ReleaseDirectory(path("link", "v1")))).toBe(false);
   expect([await isFree(new ReleaseDirectory(path("v2"))), await isFree(setUp().directory)]).toEqual([true, true]);
-});
-
-test("a durable write replaces a file as a whole, with the mode that is asked for", async () => {
-  const path = temporaryDirectory();
-  writeFileSync(path("file"), "old");
-  await writeDurably(path("file"), "new", 0o600);
-  expect([readFileSync(path("file"), "utf8"), statSync(path("file")).mode & 0o777]).toEqual(["new", 0o600]);
-  expect(readdirSync(path())).toEqual(["file"]);
 });

@@ -4,13 +4,13 @@ import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { lstat, mkdir, readFile, readlink, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { lstat, mkdir, readFile, readlink, realpath, rename, rm, symlink } from "node:fs/promises";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { COMMIT_VARIABLE } from "@dister/model/deploys";
-import { syncDirectory } from "@dister/types/internal/files";
+import { replaceFile, syncDirectory } from "@dister/types/internal/files";
 import { type ProcessSpec, usesCommit } from "../core/program.ts";
 import { removeDirectory } from "./directory-removal.ts";
 
@@ -96,7 +96,7 @@ export class ReleaseDirectory {
     }
     const fresh = join(this.records, `${this.name}.new`);
     await mkdir(fresh, { recursive: true });
-    await writeDurably(this.#made, (await identityOf(fresh))!);
+    await replaceFile(this.#made, (await identityOf(fresh))!);
     await rename(fresh, this.path);
   }
 
@@ -109,10 +109,10 @@ export class ReleaseDirectory {
       throw new Error(
         `the release was the commit ${first}, but its name now means other code. Deploy that commit, and use $COMMIT in fetch`,
       );
-    if (commit !== undefined) await writeDurably(this.#commit, commit);
+    if (commit !== undefined) await replaceFile(this.#commit, commit);
     // One call flushes the whole file system, which is much faster than one call for each file.
     await run("sync", ["-f", this.path]);
-    await writeDurably(this.#done, "");
+    await replaceFile(this.#done, "");
   }
 
   /** Makes a link beside this directory point to it, in one step. Anything else than a link stays where it is. */
@@ -134,13 +134,6 @@ export class ReleaseDirectory {
     await rm(this.#made, { force: true });
     return isOwn;
   }
-}
-
-/** Replaces a file atomically, and resolves when the new file would survive a power loss. */
-export async function writeDurably(path: string, text: string, mode = 0o666): Promise<void> {
-  await writeFile(`${path}.tmp`, text, { flush: true, mode });
-  await rename(`${path}.tmp`, path);
-  await syncDirectory(dirname(path));
 }
 
 /** Returns an id that distinguishes a directory from a later directory with the same name. Undefined if nothing exists at the path. */

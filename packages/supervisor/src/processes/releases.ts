@@ -4,12 +4,13 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, readlink, realpath } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { replaceFile } from "@dister/types/internal/files";
 import { isResourceExhaustion } from "../core/blame.ts";
 import type { FetchFailure } from "../core/launcher.ts";
 import type { ProcessSpec } from "../core/program.ts";
 import { isWithin } from "./directory-removal.ts";
 import { hasProcessTable, mapInTurns, runningProcesses, workingDirectoryOf } from "./process-table.ts";
-import { ignoreMissing, ReleaseDirectory, writeDurably } from "./release-directory.ts";
+import { ignoreMissing, ReleaseDirectory } from "./release-directory.ts";
 
 /** The names of the directories that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
 type Uses = Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>>;
@@ -124,7 +125,7 @@ export class Releases {
       const uses = { ...before, running };
       if (list !== undefined) uses[list] = [...new Set([directory.name, ...before[list]])].slice(0, count);
       const text = JSON.stringify(uses);
-      if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(directory), text);
+      if (text !== JSON.stringify(before)) await replaceFile(this.#usesPath(directory), text);
     };
     const written = this.#writes.then(write, write);
     this.#writes = written;

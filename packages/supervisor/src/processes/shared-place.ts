@@ -3,9 +3,10 @@
 import { existsSync, opendirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shellQuoted } from "@dister/model/text";
+import { replaceFile } from "@dister/types/internal/files";
 import type { ProcessSpec } from "../core/program.ts";
 import { maskedLines } from "./masking.ts";
-import { ignoreMissing, writeDurably } from "./release-directory.ts";
+import { ignoreMissing } from "./release-directory.ts";
 
 /** Remembers the shared directory of the last version that has worked, so that no other version starts without its data. */
 export class SharedPlace {
@@ -38,7 +39,7 @@ export class SharedPlace {
     if (!spec.program.releases.shared?.length) return;
     const before = this.#read();
     if (before === directory || (before !== undefined && hidesData(before, directory, spec))) return;
-    await writeDurably(this.#record, directory, 0o600);
+    await replaceFile(this.#record, directory, { mode: 0o600 });
   }
 
   #read(): string | undefined {

@@ -1,7 +1,7 @@
 import { DisterError } from "../base/errors.ts";
 
 /**
- * The `errno` of an exceeded disk quota, on Linux and on macOS. Node.js 24 has no name for this error: its `code` is
+ * The `errno` of an exceeded disk quota, on Linux and on macOS. Node.js has no name for this error: its `code` is
  * `Unknown system error -122` instead of `EDQUOT`.
  */
 const QUOTA_ERRNOS: readonly unknown[] = [-122, -69];

@@ -3,11 +3,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
-import { replaceFile } from "@dister/certificates";
 import type { Client } from "@dister/client";
 import { publishedKeys } from "@dister/deploy";
 import { keyDirectories, keyFileName, keyFiles, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
-import { assertPrivatePath, onDisk } from "@dister/types/internal/files";
+import { assertPrivatePath, onDisk, replaceFile } from "@dister/types/internal/files";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError, usageError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";
@@ -67,6 +66,6 @@ export async function storeKey({ keypair, keyId, secret }: PrivateKey, directory
   onDisk("create", directory, () => mkdirSync(directory, { recursive: true, mode: 0o700 }));
   assertPrivatePath(directory);
   const path = join(directory, keyFileName(keypair, keyId));
-  await replaceFile(path, `${secret}\n`, 0o600);
+  await replaceFile(path, `${secret}\n`, { mode: 0o600 });
   return path;
 }

@@ -9,7 +9,7 @@ const NOT_FOUND = { code: "ENOTFOUND", syscall: "getaddrinfo" };
 const DENO_REFUSED =
   "error sending request for url (http://127.0.0.1:2/): client error (Connect): tcp connect error: Connection refused (os error 111)";
 
-// The errors of Node.js 24, node-fetch 3.3, Bun 1.5, and Deno 2.9. Those of undici 8 are the same as those of Node.js.
+// The errors of Node.js, node-fetch 3.3, Bun 1.5, and Deno 2.9. Those of undici 8 are the same as those of Node.js.
 it.each([
   ["Node.js for a closed port", false, { cause: REFUSED }],
   ["Node.js for an unknown name", false, { cause: NOT_FOUND }],

@@ -2,7 +2,6 @@ import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, AdapterRequest, HttpAdapter, RelayedRequest } from "@dister/types/internal";
 import { errorReply } from "./base/errors.ts";
 import { decodedPath } from "./base/ids.ts";
-import { linkedController } from "./base/linked-controller.ts";
 import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
 import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
@@ -24,7 +23,6 @@ export class ConsulRelay implements HttpAdapter {
   readonly #relay: AdapterRelay;
   readonly #legacyGet: boolean;
   readonly #stopped = new AbortController();
-  readonly #blocking = new Set<AbortController>();
   readonly #daemon: Daemon | undefined;
   #isLeaving = false;
 
@@ -76,15 +74,12 @@ export class ConsulRelay implements HttpAdapter {
   }
 
   stop(): void {
-    for (const controller of [this.#stopped, ...this.#blocking]) controller.abort();
+    this.#stopped.abort();
   }
 
   /** Passes a blocking query on to a server. The query also ends when this node stops. */
-  async #sendBlocking(request: RelayedRequest): Promise<AdapterReply> {
-    using ended = linkedController(request.signal);
-    if (this.#stopped.signal.aborted) ended.abort();
-    this.#blocking.add(ended);
-    return await this.#relay.send({ ...request, signal: ended.signal }).finally(() => this.#blocking.delete(ended));
+  #sendBlocking(request: RelayedRequest): Promise<AdapterReply> {
+    return this.#relay.send({ ...request, signal: AbortSignal.any([request.signal, this.#stopped.signal]) });
   }
 
   /**

@@ -111,11 +111,7 @@ export class Zone {
   }
 
   #indexOf({ state }: DnsCatalog): CatalogIndex {
-    const known = this.#indexes.get(state);
-    if (known !== undefined) return known;
-    const index = new CatalogIndex(state, () => this.#backend.members());
-    this.#indexes.set(state, index);
-    return index;
+    return this.#indexes.getOrInsertComputed(state, () => new CatalogIndex(state, () => this.#backend.members()));
   }
 
   async #resolve(question: Question, parsed: ZoneName, step: Step): Promise<Resolution> {

@@ -174,13 +174,8 @@ export class MemoryNetwork implements MemoryWires {
     const now = this.clock.nowMs();
     const at = Math.max(now + delayMs, this.#busyUntil.get(name) ?? 0);
     this.#busyUntil.set(name, at);
-    let queue = this.#queues.get(name);
-    if (queue === undefined) {
-      queue = [];
-      this.#queues.set(name, queue);
-    }
-    queue.push(arrive);
-    const line = queue;
+    const line = this.#queues.getOrInsertComputed(name, () => []);
+    line.push(arrive);
     this.clock.setTimer(at - now, () => line.shift()?.());
   }
 }

@@ -1,4 +1,3 @@
-import { setMaxListeners } from "node:events";
 import {
   type ChunksFrom,
   type Clock,
@@ -355,9 +354,7 @@ export class MemoryPeer implements Transport, PeerRpc {
   }
 
   #closingOf(peer: NodeId): AbortController {
-    const closing = this.#closings.get(peer) ?? new AbortController();
-    setMaxListeners(LIMITS.peerCallsMax, closing.signal);
-    this.#closings.set(peer, closing);
+    const closing = this.#closings.getOrInsertComputed(peer, () => new AbortController());
     return closing;
   }
 

@@ -2,7 +2,6 @@ import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
-import { linkedController } from "../base/linked-controller.ts";
 import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
 import { localRequestOf } from "./local-call.ts";
@@ -115,8 +114,9 @@ export class KeepingRelay implements AdapterRelay {
   async #attempt(request: RelayedRequest, canAnswer: () => boolean): Promise<AdapterReply | undefined> {
     const { relay, clock } = this.#components;
     const ended = new AbortController();
-    using abandoned = linkedController(request.signal);
-    const attempt = relay.send({ ...request, signal: abandoned.signal }).catch(errorReply);
+    const abandoned = new AbortController();
+    const signal = AbortSignal.any([request.signal, abandoned.signal]);
+    const attempt = relay.send({ ...request, signal }).catch(errorReply);
     void attempt.then(() => {
       ended.abort();
       this.#abandoned.delete(attempt);

@@ -80,9 +80,8 @@ function tagsByName(entries: readonly Entry[]): [string, string[]][] {
   const byName = new Map<string, Set<string>>();
   for (const entry of entries) {
     const name = serviceNameOf(entry);
-    const tags = byName.get(name) ?? new Set();
+    const tags = byName.getOrInsertComputed(name, () => new Set());
     for (const tag of entry.instance.tags ?? []) tags.add(tag);
-    byName.set(name, tags);
   }
   return [...byName].map(([name, tags]) => [name, [...tags]]);
 }

@@ -107,9 +107,10 @@ function draftsOf(
     const entry =
       id === "" ? node.checks : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);
     if (id !== "" && entry === undefined && !drafts.has(id)) throw new ConsulError(500, "Missing service registration");
-    const draft = drafts.get(id) ?? (entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry));
+    const draft = drafts.getOrInsertComputed(id, () =>
+      entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry),
+    );
     draft.setFixedCheck(fixed);
-    drafts.set(id, draft);
   }
   return [...drafts.values()];
 }

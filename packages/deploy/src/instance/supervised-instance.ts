@@ -1,4 +1,3 @@
-import { setMaxListeners } from "node:events";
 import {
   type Counting,
   type Judging,
@@ -58,12 +57,6 @@ export interface InstanceOptions
 }
 
 /**
- * The limit on listeners of the instance's abort signal. Each watch and each call adds one, and Node.js 20 would warn of a leak
- * from the eleventh on.
- */
-const LISTENERS_MAX = 200;
-
-/**
  * Connects a {@link Supervisor} to a cluster. It runs what its {@link Reconciler} wants. Its {@link Registrar} registers the
  * instance, and its {@link Reporter} publishes the report and the health. The processes keep running if any of this fails.
  *
@@ -111,7 +104,6 @@ export class SupervisedInstance {
 
   constructor(parts: InstanceComponents, options: InstanceOptions) {
     const { signal } = this.#ended;
-    setMaxListeners(LISTENERS_MAX, signal);
     this.#parts = parts;
     this.#options = options;
     this.refused = new Promise((resolve) => (this.#refuse = resolve));

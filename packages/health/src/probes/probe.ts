@@ -112,9 +112,7 @@ export async function runProbe(options: ProbeOptions, begin: (finish: Finish) =>
   const { timeoutMs, signal, clock = systemClock } = options;
   const startMs = clock.nowMs();
   let cleanUp = (): void => {};
-  // `Promise.withResolvers` is avoided, because Node.js 20 lacks it.
-  let resolve!: (result: ProbeResult) => void;
-  const promise = new Promise<ProbeResult>((settle) => (resolve = settle));
+  const { promise, resolve } = Promise.withResolvers<ProbeResult>();
   const finish: Finish = (verdict, output, status) =>
     resolve({
       ...fieldsOf(verdict),

@@ -44,10 +44,6 @@ export interface Ready {
 /** Groups messages by their receivers, in order. */
 export function byPeer(envelopes: readonly Envelope[]): Map<NodeId, RaftMessage[]> {
   const grouped = new Map<NodeId, RaftMessage[]>();
-  for (const { to, message } of envelopes) {
-    const messages = grouped.get(to);
-    if (messages === undefined) grouped.set(to, [message]);
-    else messages.push(message);
-  }
+  for (const { to, message } of envelopes) grouped.getOrInsertComputed(to, () => []).push(message);
   return grouped;
 }

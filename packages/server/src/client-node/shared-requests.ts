@@ -50,8 +50,7 @@ export class SharedReads<T> {
   async read(name: string, signal: AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const earlier = this.#open.get(name);
     if (earlier !== undefined) await earlier.join(signal);
-    const request = this.#open.get(name) ?? new SharedRequest(send, () => this.#open.delete(name));
-    this.#open.set(name, request);
+    const request = this.#open.getOrInsertComputed(name, () => new SharedRequest(send, () => this.#open.delete(name)));
     return request.join(signal);
   }
 }

@@ -217,11 +217,7 @@ class Budget {
   }
 
   add(holding: Holding): void {
-    let account = this.#accounts.get(holding.caller);
-    if (account === undefined) {
-      account = { used: 0, holdings: new Set() };
-      this.#accounts.set(holding.caller, account);
-    }
+    const account = this.#accounts.getOrInsertComputed(holding.caller, () => ({ used: 0, holdings: new Set() }));
     account.holdings.add(holding);
     account.used += holding.amount;
     this.used += holding.amount;

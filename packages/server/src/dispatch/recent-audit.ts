@@ -28,8 +28,7 @@ export class RecentAudit {
     const names = record.names.map((name) => Buffer.from(name).toString());
     const fields = { token, address, call, names, omitted, ...(grants && { grants }), outcome };
     const listName = `${isRefused} ${tokenName}`;
-    const list = this.#lists.get(listName) ?? [];
-    this.#lists.set(listName, list);
+    const list = this.#lists.getOrInsertComputed(listName, () => []);
     const isRepeat = list.at(-1)?.logId === logId && isDeepStrictEqual(list.at(-1)?.fields, fields);
     const count = isRepeat ? list.pop()!.count + 1 : 1;
     list.push({ wallMs, fields, logId, sequence: this.#sequence++, count });

@@ -86,8 +86,7 @@ export class Shared<T> {
    * @param own - generates the value in this format, as for {@link SharedChunks.read}.
    */
   chunks(format: "json" | "events" | "bare", own: Generator<Chunk, void>): Generator<Chunk, void> {
-    const chunks = this.#formats.get(format) ?? new SharedChunks();
-    this.#formats.set(format, chunks);
+    const chunks = this.#formats.getOrInsertComputed(format, () => new SharedChunks());
     return chunks.read(own);
   }
 }

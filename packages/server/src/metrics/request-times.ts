@@ -40,7 +40,7 @@ export class RequestTimes {
     if (series === undefined) {
       const [method, path] = route.split(" ") as [string, string];
       series = this.#histogram.series({ method, route: path, status, via, blocking: String(isBlocking) });
-      table.set(route, (table.get(route) ?? new Map<number, Series>()).set(status, series));
+      table.getOrInsertComputed(route, () => new Map<number, Series>()).set(status, series);
     }
     series.observe(seconds);
   }

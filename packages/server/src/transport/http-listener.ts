@@ -1,12 +1,11 @@
 import { once } from "node:events";
-import type { OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
+import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CALLER_GONE } from "../dispatch/request.ts";
-import { ApiMessage } from "./api-message.ts";
 import { REPLY_HEADERS } from "./http-errors.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { http } from "./node-http.ts";
@@ -58,7 +57,7 @@ export class HttpListener {
     this.scheduler = parts.scheduler;
     this.replies = new LargeReplies(parts);
     this.server = http.createServer(
-      { requireHostHeader: false, IncomingMessage: ApiMessage },
+      { requireHostHeader: false, shouldUpgradeCallback: asksForWebSocket },
       connections.serialize(parts.handle),
     );
     this.server.requestTimeout = REQUEST_MS;
@@ -139,4 +138,9 @@ export class HttpListener {
       }),
     );
   }
+}
+
+/** Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests, which must get their ordinary reply. */
+function asksForWebSocket({ headers }: IncomingMessage): boolean {
+  return headers.upgrade?.toLowerCase() === "websocket";
 }

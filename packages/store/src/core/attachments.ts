@@ -14,9 +14,7 @@ export class Attachments<Holder = LeaseId> {
   }
 
   add(holder: Holder, name: string): void {
-    const names = this.#names.get(holder);
-    if (names === undefined) this.#names.set(holder, new Set([name]));
-    else names.add(name);
+    this.#names.getOrInsertComputed(holder, () => new Set()).add(name);
   }
 
   delete(holder: Holder, name: string): void {

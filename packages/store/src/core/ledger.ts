@@ -74,11 +74,7 @@ export class Ledger {
   /** Adds `amount` to an owner's usage of a resource, and to the total. The amount is negative when something is removed. */
   add(owner: Owner, resource: Resource, amount: number): void {
     if (amount === 0) return;
-    let used = this.#used.get(owner);
-    if (used === undefined) {
-      used = { ...NOTHING };
-      this.#used.set(owner, used);
-    }
+    const used = this.#used.getOrInsertComputed(owner, () => ({ ...NOTHING }));
     this.#total[resource] += amount;
     if (used[resource] === 0) this.#users[resource].add(owner);
     used[resource] += amount;

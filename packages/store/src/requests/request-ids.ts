@@ -249,8 +249,7 @@ export class RequestIds implements Rows<Session> {
     this.#count(session, outcomeBytes(outcome));
     const request = { session: session.id, number };
     for (const record of outcome.records ?? []) {
-      if (record !== null)
-        this.#byKey.set(record.key, (this.#byKey.get(record.key) ?? new Map()).set(outcome, request));
+      if (record !== null) this.#byKey.getOrInsertComputed(record.key, () => new Map()).set(outcome, request);
     }
   }
 
@@ -307,8 +306,7 @@ export class RequestIds implements Rows<Session> {
   }
 
   #addToSecond(session: MutableSession): void {
-    const seconds = this.#byOwner.get(session.owner) ?? new Map<number, Set<MutableSession>>();
-    this.#byOwner.set(session.owner, seconds);
+    const seconds = this.#byOwner.getOrInsertComputed(session.owner, () => new Map<number, Set<MutableSession>>());
     seconds.set(secondOf(session), (seconds.get(secondOf(session)) ?? new Set<MutableSession>()).add(session));
   }
 

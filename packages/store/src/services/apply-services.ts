@@ -113,8 +113,7 @@ export function changeInstances<Change extends InstanceName>(
     const old = context.state.services.instance(change);
     const next = old && apply(old, context.state.services.get(change.service)!.record, change);
     if (next === undefined || next === old) continue;
-    const edit = edits.get(change.service) ?? new ServiceEdit(context, change.service);
-    edits.set(change.service, edit);
+    const edit = edits.getOrInsertComputed(change.service, () => new ServiceEdit(context, change.service));
     edit.setInstance(next);
     changed++;
   }

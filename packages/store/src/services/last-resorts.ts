@@ -11,7 +11,7 @@ export class LastResorts {
   }
 
   add(instance: ServiceInstance): void {
-    for (const [index, key] of this.#placesOf(instance)) index.set(key, (index.get(key) ?? new Set()).add(instance));
+    for (const [index, key] of this.#placesOf(instance)) index.getOrInsertComputed(key, () => new Set()).add(instance);
   }
 
   delete(instance: ServiceInstance): void {

@@ -37,8 +37,7 @@ function assertReplaceable({ state }: Context, { name, instances }: ServiceSpec,
 function register(context: Context, services: Iterable<ServiceSpec>, options: { replacesAll: boolean }): void {
   const byName = new Map<string, Registration>();
   for (const given of services) {
-    const registration = byName.get(given.name) ?? new Registration(context, given.name, options);
-    byName.set(given.name, registration);
+    const registration = byName.getOrInsertComputed(given.name, () => new Registration(context, given.name, options));
     registration.add(given);
   }
   for (const registration of byName.values()) registration.assertLeases();

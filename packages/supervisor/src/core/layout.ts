@@ -64,6 +64,6 @@ export class Layout<Process extends ProcessView, Slot extends SlotView> {
 
   protected add(process: Process): void {
     this.processes.push(process);
-    this.#bySlot.set(process.slot, [...(this.#bySlot.get(process.slot) ?? []), process]);
+    this.#bySlot.getOrInsert(process.slot, []).push(process);
   }
 }

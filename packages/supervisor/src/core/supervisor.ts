@@ -117,8 +117,7 @@ export class Supervisor {
   /** Drains and stops all processes, and resolves when none is left. */
   stop(): Promise<void> {
     if (this.#stopping === undefined) {
-      let resolve!: () => void;
-      const stopped = new Promise<void>((done) => (resolve = done));
+      const { promise: stopped, resolve } = Promise.withResolvers<void>();
       this.#stopping = { stopped, resolve };
       this.#advance();
     }

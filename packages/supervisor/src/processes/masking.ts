@@ -3,7 +3,6 @@
 
 import { unescape as decodePercents } from "node:querystring";
 import { inspect } from "node:util";
-import { groupsOf } from "@dister/model/collections";
 import { RELEASE_VARIABLE, type Variables } from "@dister/model/environment";
 import { OUTPUT_LIMITS } from "../core/process-report.ts";
 
@@ -52,7 +51,7 @@ export function maskedLines(lines: readonly string[], variables: Variables, seal
     )
     // A long value goes first, because it may contain a shorter value.
     .sort((a, b) => b.text.length - a.text.length);
-  const byFirstCharacter = groupsOf(secrets, ({ text }) => [text[0]!]);
+  const byFirstCharacter = Map.groupBy(secrets, ({ text }) => text[0]!);
   const starts = lines.map((line) => maskedStart(line, byFirstCharacter));
   const fragments = sealedFragments(starts, variables, sealed);
   return starts.map((start) => withoutFragments(start, fragments).slice(0, OUTPUT_LIMITS.lineChars));

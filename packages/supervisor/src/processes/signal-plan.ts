@@ -50,7 +50,7 @@ export function planSignal(
   isRoot: (process: Process) => boolean,
   { endsShells = false, sparesCommands = false }: SignalRules = {},
 ): SignalPlan {
-  const children = groupsOf(processes, ({ parent }) => [parent]);
+  const children = Map.groupBy(processes, ({ parent }) => parent);
   const writers = groupsOf(processes, ({ outputs }) => new Set(outputs));
   const readers = new Set(processes.filter((one) => writers.get(one.input ?? "")?.some((writer) => writer !== one)));
   const receivers: Process[] = [];

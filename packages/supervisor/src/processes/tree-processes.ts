@@ -1,4 +1,3 @@
-import { groupsOf } from "@dister/model/collections";
 import {
   descriptorsOf,
   effectiveUser,
@@ -123,7 +122,7 @@ export class TreeProcesses {
     const isInTree = ({ pid, group, startTicks }: ProcessStat): boolean =>
       known.get(pid) === startTicks || -group === this.#target || readMark(pid).includes(this.#id);
     const processes = new Set(await mapInTurns(candidates, (candidate) => (isInTree(candidate) ? candidate : [])));
-    const children = groupsOf(candidates, ({ parent }) => [parent]);
+    const children = Map.groupBy(candidates, ({ parent }) => parent);
     // The loop also visits the processes that it adds.
     for (const { pid } of processes) {
       for (const child of children.get(pid) ?? []) processes.add(child);

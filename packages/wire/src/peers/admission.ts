@@ -59,8 +59,7 @@ export class Admission<T extends object> {
       if (evicted === undefined) return { admitted: false, reason: `${connectionsMax} connections in total` };
     }
     if (evicted !== undefined) this.remove(evicted);
-    const source = this.#sources.get(key) ?? { key, count: 0, pending: new Set<T>() };
-    this.#sources.set(key, source);
+    const source = this.#sources.getOrInsertComputed(key, () => ({ key, count: 0, pending: new Set<T>() }));
     source.count++;
     source.pending.add(connection);
     this.#pending++;

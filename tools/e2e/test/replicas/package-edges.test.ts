@@ -26,7 +26,7 @@ function newDirectory(): string {
   return directory;
 }
 
-/** Does what `await using` does, which Node.js 22 lacks. */
+/** Disposes of a resource when the test has ended. */
 async function using<T extends AsyncDisposable>(opening: Promise<T>): Promise<T> {
   const resource = await opening;
   onTestFinished(async () => resource[Symbol.asyncDispose]());

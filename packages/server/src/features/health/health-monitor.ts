@@ -350,11 +350,7 @@ export class HealthMonitor {
 
   #observersOf(known: KnownCheck): readonly NodeId[] {
     if (known.type === "ttl" || !isRanked(known, this.#pool)) return observersOf(known, this.#pool);
-    const cached = this.#ranked.get(known.key);
-    if (cached !== undefined) return cached;
-    const observers = observersOf(known, this.#pool);
-    this.#ranked.set(known.key, observers);
-    return observers;
+    return this.#ranked.getOrInsertComputed(known.key, () => observersOf(known, this.#pool));
   }
 
   /**

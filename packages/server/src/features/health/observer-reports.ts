@@ -10,8 +10,7 @@ export class ObserverReports {
   readonly #votes = new Map<string, Map<NodeId, ObserverReport>>();
 
   record(observer: NodeId, vote: ObserverReport): void {
-    const votes = this.#votes.get(vote.key) ?? new Map<NodeId, ObserverReport>();
-    this.#votes.set(vote.key, votes.set(observer, vote));
+    this.#votes.getOrInsertComputed(vote.key, () => new Map()).set(observer, vote);
   }
 
   /** Removes the reports of silent observers, because they may be outdated. */

@@ -262,8 +262,7 @@ export class LeaseKeeper {
 
   #add(lease: Lease, leftMs: number): void {
     if ((lease.instances ?? lease.agent) !== undefined) this.#dependent.set(lease.id, lease);
-    for (const key of instanceKeys(lease))
-      this.#ofInstance.set(key, (this.#ofInstance.get(key) ?? new Set()).add(lease.id));
+    for (const key of instanceKeys(lease)) this.#ofInstance.getOrInsertComputed(key, () => new Set()).add(lease.id);
     this.#expire(lease.id, lease.ttlMs === 0 ? Number.POSITIVE_INFINITY : this.#clock.nowMs() + leftMs);
     if (lease.isInherited && lease.ttlMs === 0) this.#expire(lease.id, OVER);
     this.#endIfOrphaned(lease);

@@ -200,7 +200,7 @@ type Drained = ReadonlyMap<string, ReadonlySet<string>>;
 function drainedInstances(changes: ModeChanges["changes"]): Drained {
   const drained = new Map<string, Set<string>>();
   for (const { service, id, mode } of changes) {
-    if (mode !== "active") drained.set(service, (drained.get(service) ?? new Set(["*"])).add(id.split(",")[0]!));
+    if (mode !== "active") drained.getOrInsertComputed(service, () => new Set(["*"])).add(id.split(",")[0]!);
   }
   return drained;
 }

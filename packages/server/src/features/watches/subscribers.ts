@@ -231,7 +231,7 @@ export class Subscribers {
       const holding = new Holding(this.#parts.accounts, () => this.#remove(text, key, holding));
       holding.set("waitBytes", caller, SUBSCRIBER_BYTES + 4 * text.length);
       subscriber = { key, name, token, address, holding, openCount: 0, sentLogId: 0, expiresAtMs: 0 };
-      this.#byTarget.set(text, (this.#byTarget.get(text) ?? new Map()).set(key, subscriber));
+      this.#byTarget.getOrInsertComputed(text, () => new Map()).set(key, subscriber);
     }
     subscriber.timer?.cancel();
     subscriber.openCount++;

@@ -14,6 +14,8 @@ const optionsOf = (command: Command): string[] => command.options.map(({ long })
 /** Flags with capitals, and `--cfg`, are those of the daemon. */
 function isCommandLine(line: string): boolean {
   const words = line.split(" -- ")[0]!.split(/ +/);
+  // The executable handles this word before the command line sees it.
+  if (words[0] === "disterd") return true;
   const below = (parent: Command, word?: string) =>
     parent.commands.find((one) => [one.name(), ...one.aliases()].includes(word ?? ""));
   const first = below(program, words[0]);

@@ -13,8 +13,8 @@ import { drain, membershipEntry, open, setEntry } from "./harness.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const api = { ...entry, ...internal };
-/** These get only commands that the server has validated, and trust their arguments. */
-const TRUSTING = ["changesAccess", "commandGrowth", "commandStateVersion", "restampCommand"];
+/** These get only commands and paths that their caller has validated, and trust their arguments. */
+const TRUSTING = ["assertInstalled", "changesAccess", "commandGrowth", "commandStateVersion", "restampCommand"];
 
 const MEMBERSHIP = { ...someMembership(1), stateVersion: STATE_VERSION };
 const ID = "00000000000000AB";

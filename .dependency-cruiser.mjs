@@ -175,6 +175,7 @@ const LAYERS = {
   "apps/daemon": ["process", "version\\.ts", "machine", "logging", "config", "offline", "deploys", "node", "testing"],
   "apps/cli": [
     "version\\.ts",
+    "own-programs\\.ts",
     "scripts",
     "terminal",
     "ssh",

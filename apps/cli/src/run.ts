@@ -1,7 +1,7 @@
 import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
-import { daemonProgram } from "./machine/programs.ts";
+import { daemonProgram } from "./own-programs.ts";
 import { assertPlatform } from "./platforms.ts";
 import { buildProgram } from "./program.ts";
 import { Reach } from "./reach.ts";

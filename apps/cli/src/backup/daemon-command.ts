@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { DAEMON_CONFIG, type Program } from "../machine/programs.ts";
+import { DAEMON_CONFIG, type Program } from "../own-programs.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";

@@ -11,9 +11,9 @@ import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { shellQuoted } from "@dister/model/text";
 import { codeOfSignal, StartError, startTree } from "@dister/supervisor/internal/processes";
+import { cliProgram } from "../own-programs.ts";
 import { type Input, type Io, type Output, PASSED_SIGNALS } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
-import { cliProgram } from "./programs.ts";
 
 export interface Account {
   readonly name: string;

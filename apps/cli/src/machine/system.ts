@@ -2,10 +2,10 @@ import { execFile } from "node:child_process";
 import { isSea } from "node:sea";
 import { promisify } from "node:util";
 import { exists } from "../files/files.ts";
+import { DAEMON_CONFIG, type Program } from "../own-programs.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Account, runAsUser } from "./as-user.ts";
 import { setupError } from "./machine.ts";
-import { DAEMON_CONFIG, type Program } from "./programs.ts";
 
 /** Time limit of a small task that runs as another user. */
 const USER_TASK_MS = 60_000;

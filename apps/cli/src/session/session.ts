@@ -1,5 +1,5 @@
 import type { Client, ClientOptions, Watched } from "@dister/client";
-import type { Program } from "../machine/programs.ts";
+import type { Program } from "../own-programs.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Connection } from "./connection.ts";

@@ -18,7 +18,7 @@ import { systemRng } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { portsFrom } from "../machine/config-changes.ts";
 import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";
-import type { Program } from "../machine/programs.ts";
+import type { Program } from "../own-programs.ts";
 import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";

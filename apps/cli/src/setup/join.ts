@@ -14,7 +14,7 @@ import { type RoleName, tokenIdOf } from "@dister/types/internal";
 import { exists, readText } from "../files/files.ts";
 import type { ServerAddress } from "../machine/config-changes.ts";
 import { asideSuffix, Machine, type MachineOptions, setupError } from "../machine/machine.ts";
-import type { Program } from "../machine/programs.ts";
+import type { Program } from "../own-programs.ts";
 import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";

@@ -7,11 +7,12 @@ import { REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/files";
 import { exists } from "../files/files.ts";
 import type { Account } from "../machine/as-user.ts";
+import { assertLastingExecutable, lastingProgram } from "../machine/lasting-path.ts";
 import { processesWith } from "../machine/linux-process.ts";
 import { type Machine, setupError } from "../machine/machine.ts";
-import { assertLastingExecutable, lastingProgram, type Program } from "../machine/programs.ts";
 import { hasSystemd, System } from "../machine/system.ts";
 import { commandLine, USER, unitText } from "../machine/unit.ts";
+import type { Program } from "../own-programs.ts";
 import type { Io } from "../terminal/io.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";

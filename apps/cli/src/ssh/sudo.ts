@@ -2,7 +2,7 @@ import { execFile, spawn } from "node:child_process";
 import { userInfo } from "node:os";
 import { isatty } from "node:tty";
 import { promisify } from "node:util";
-import { cliProgram } from "../machine/programs.ts";
+import { cliProgram } from "../own-programs.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";

@@ -9,7 +9,7 @@ import { lightFetch } from "@dister/client/internal";
 import { localNodeKeyPath } from "@dister/model/access";
 import { DisterError } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
-import type { Program } from "../machine/programs.ts";
+import type { Program } from "../own-programs.ts";
 import type { UpOptions } from "../session/session.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { type Io, onEnding } from "../terminal/io.ts";

@@ -8,10 +8,14 @@ if (first === "--licenses") {
   // The reader, for example `head`, may close the pipe.
   process.stdout.on("error", () => {}).write(readFileSync(join(__dirname, "LICENSES.txt")));
 } else if (parse(process.argv0).name === "disterd") {
-  require("./bin/disterd.js");
+  start("disterd");
 } else if (first === "disterd") {
   process.argv.splice(2, 1);
-  require("./bin/disterd.js");
+  start("disterd");
 } else {
-  require("./bin/dister.js");
+  start("dister");
+}
+
+function start(program: "dister" | "disterd"): void {
+  require(join(__dirname, `bin/${program}.js`));
 }

@@ -6,10 +6,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { REFUSAL, writeUnknownBackup, writeUnknownData } from "../../daemon/test/upgrade/unknown-format.ts";
-import { freeBase } from "./free-base.ts";
+import { freeBase } from "../../../../apps/cli/test/free-base.ts";
+import { REFUSAL, writeUnknownBackup, writeUnknownData } from "../../../../apps/daemon/test/upgrade/unknown-format.ts";
 
-const MAIN = join(import.meta.dirname, "../dist/dister.cjs");
+const MAIN = join(import.meta.dirname, "../../../../apps/cli/dist/dister.cjs");
 const BACKUP = "unknown.backup";
 const basePort = await freeBase();
 

@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import type { RelayedRequest } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { type ConsulOptions, ConsulRelay } from "../src/index.ts";
@@ -73,9 +76,13 @@ test("only a client node with legacyGet takes GET for a report", async () => {
   expect((await relayed("GET agent/check/pass/a", { legacyGet: true })).method).toBe("PUT");
 });
 
-test("a blocking query that has ended is no longer tied to its connection", async () => {
+test("a connection keeps nothing of a blocking query that has ended in memory", async () => {
   const connection = new AbortController();
-  const { signal } = await relayed("GET kv/a?index=7", {}, connection.signal);
-  connection.abort();
-  expect(signal!.aborted).toBe(false);
+  const ended = await relayed("GET kv/a?index=7", {}, connection.signal).then(({ signal }) => new WeakRef(signal!));
+  // A weak reference keeps its target until the end of the turn.
+  await nextTurn();
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")();
+  expect(ended.deref()).toBeUndefined();
+  expect(connection.signal.aborted).toBe(false);
 });

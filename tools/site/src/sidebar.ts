@@ -1,11 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import MarkdownIt from "markdown-it";
+import MarkdownIt, { type Token } from "markdown-it";
 import type { DefaultTheme } from "vitepress";
 import { resolveLink } from "./links.ts";
 import { pageOf, ROOT } from "./pages.ts";
-
-type Token = ReturnType<MarkdownIt["parse"]>[number];
 
 interface Section {
   readonly text: string;

@@ -1,3 +1,4 @@
+import { isSea } from "node:sea";
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { addAudit, addRole, addToken } from "./access/commands.ts";
 import { addOwner } from "./access/owner-commands.ts";
@@ -41,6 +42,12 @@ import { addWatch } from "./watch/commands.ts";
 /** The longest `--timeout` is 24 days, because the delay of a timer must fit into 31 bits. */
 const TIMEOUT_MS_MAX = 2_073_600_000;
 
+/** The executable handles these words before the command line sees them. */
+const OF_THE_EXECUTABLE = `
+This file is also the daemon, and has the licenses of its parts:
+  dister disterd --help
+  dister --licenses`;
+
 /** The time limit for asking a node for names to complete. It is short, because the shell blocks meanwhile. */
 const COMPLETION_MS = 1_000;
 
@@ -54,6 +61,7 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = { ls: ["list"], rm
 export function buildProgram(session: Session, prepare: (program: Command) => void): Command {
   const program = new Command("dister").configureHelp(HELP);
   prepare(program);
+  if (isSea()) program.addHelpText("after", OF_THE_EXECUTABLE);
   program
     .description(
       "Service discovery and replicated configuration for plain machines.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",

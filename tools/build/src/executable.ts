@@ -25,9 +25,6 @@ const PACKAGE = join(ROOT, "apps/cli");
  * @param dist - the directory with the bundles.
  */
 export function buildExecutable(directory: string, dist: string = join(PACKAGE, "dist")): string {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major === 26 && minor! < 10)
-    throw new Error(`building the executable needs Node.js 26.10 or newer; this is ${process.version}`);
   mkdirSync(directory, { recursive: true });
   using work = mkdtempDisposableSync(join(directory, ".new-"));
   const write = (name: string, text: string): string => {
@@ -82,4 +79,11 @@ function nodeLicense(): string {
   return title;
 }
 
-if (import.meta.main) console.log(`built ${buildExecutable(join(ROOT, "executable"))}`);
+if (import.meta.main) {
+  const [major, minor] = process.versions.node.split(".").map(Number);
+  if (major === 26 && minor! < 10) {
+    console.error(`building the executable needs Node.js 26.10 or newer; this is ${process.version}`);
+    process.exit(1);
+  }
+  console.log(`built ${buildExecutable(join(ROOT, "executable"))}`);
+}

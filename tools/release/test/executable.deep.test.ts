@@ -94,23 +94,31 @@ test.skipIf(!canBootMachines())(
 );
 
 test.skipIf(!canBootMachines())(
-  "init says how the unit of the npm package moves to the executable, and that works",
+  "init says how the unit of the npm package moves to the executable, and repairs a unit whose program is gone",
   async () => {
     const { work, network } = workDirectory();
     const [machine] = (await network.boot(["first"], await installPackages(work))) as [SystemdMachine];
     await machine.sh("dister init; dister kv put color blue");
     expect((await machine.attempt("dister init")).stderr).not.toContain("ExecStart");
 
-    await machine.sh("rm -r /usr/local/bin/{node,dister,disterd} /usr/local/lib/node_modules");
-    await install(machine, buildExecutable(join(work, "present")));
-    const { stderr } = await machine.attempt("dister init");
+    const executable = buildExecutable(join(work, "present"));
+    const original = await machine.sh("cat /etc/systemd/system/disterd.service");
+    cpSync(executable, join(machine.root, "opt/dister"));
+    const { stderr } = await machine.attempt("/opt/dister init");
     const [, unit, line, commands] = /line ExecStart in (\S+) with\n +(.*)\nand then run: (.*)/.exec(stderr)!;
     machine.write(unit!, readFileSync(join(machine.root, unit!), "utf8").replace(/^ExecStart=.*/m, line!));
     await machine.sh(commands!);
     expect(await eventually(() => machine.sh("dister kv get color"))).toBe("blue");
-    expect(await machine.attempt("dister init")).toMatchObject({
+    expect(await machine.attempt("/opt/dister init")).toMatchObject({
       code: 0,
       stderr: expect.not.stringContaining("ExecStart"),
     });
+
+    machine.write(unit!, original);
+    await machine.sh("systemctl daemon-reload; rm -r /usr/local/bin/{node,dister,disterd} /usr/local/lib/node_modules");
+    await install(machine, executable);
+    expect((await machine.attempt("systemctl restart disterd")).code).toBe(1);
+    await machine.sh("dister init; systemctl restart disterd");
+    expect(await eventually(() => machine.sh("dister kv get color"))).toBe("blue");
   },
 );

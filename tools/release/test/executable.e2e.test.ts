@@ -38,6 +38,7 @@ it("the file is the command line, and the daemon through its link or its first a
 });
 
 it("the file prints the licenses of dister, its libraries, the console, and Node.js", async () => {
+  expect(await dister(["--help"])).toContain("dister --licenses");
   const text = await dister(["--licenses"]);
   for (const title of [/The dister authors/, /^better-sqlite3 /m, /^preact /m, /^Node\.js v/m])
     expect(text).toMatch(title);

@@ -1,6 +1,8 @@
 /** The system user that runs `disterd`. */
 export const USER = "dister";
 
+export const UNIT_PATH = "/etc/systemd/system/disterd.service";
+
 /**
  * The oldest version of systemd for which the unit uses `Type=notify`. An older version can miss the message of `systemd-notify`,
  * and would then stop a healthy node.

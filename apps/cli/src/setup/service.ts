@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { closeSync, createReadStream, fstatSync, openSync, realpathSync } from "node:fs";
+import { closeSync, createReadStream, fstatSync, openSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@dister/client";
@@ -11,11 +11,11 @@ import { assertLastingExecutable, lastingProgram } from "../machine/lasting-path
 import { processesWith } from "../machine/linux-process.ts";
 import { type Machine, setupError } from "../machine/machine.ts";
 import { hasSystemd, System } from "../machine/system.ts";
-import { commandLine, USER, unitText } from "../machine/unit.ts";
+import { UNIT_PATH, USER, unitText } from "../machine/unit.ts";
 import type { Program } from "../own-programs.ts";
 import type { Io } from "../terminal/io.ts";
+import { repairUnit, reportOtherProgram } from "./unit-program.ts";
 
-const UNIT_PATH = "/etc/systemd/system/disterd.service";
 /**
  * Time limit for a node to start and catch up with its cluster. A new server can wait a minute for its vote, while another voter
  * is unreachable.
@@ -86,8 +86,9 @@ export class Service {
       await machine.write(UNIT_PATH, unitText(command, version), 0o644);
     }
     if (this.#hasSystemd) {
+      await repairUnit(machine, this.#system, command);
       await this.#system.run("systemctl", ["daemon-reload"]);
-      await this.#reportOtherProgram(command);
+      await reportOtherProgram(machine, this.#system, command);
       await this.#system.run("systemctl", ["enable", "--now", "disterd"]).catch(async ({ message }: Error) => {
         throw await this.#startError(message);
       });
@@ -163,17 +164,6 @@ export class Service {
 
   async isReady(): Promise<boolean> {
     return (await this.#health())?.reason === null;
-  }
-
-  /** Says how to move a unit that starts another Node.js or another executable. Its operator may have changed it, so it stays as it is. */
-  async #reportOtherProgram(command: readonly string[]): Promise<void> {
-    const [, file] = /^\{ path=(\/.*?) ; /.exec(await this.#system.unitProperty("disterd", "ExecStart")) ?? [];
-    if (file === undefined || (exists(file) && realpathSync(file) === process.execPath)) return;
-    this.#machine.report(
-      `disterd.service starts ${file}. To move the unit to this program, replace its line ExecStart in ${UNIT_PATH} with\n` +
-        `  ExecStart=${commandLine(command)}\n` +
-        "and then run: systemctl daemon-reload && systemctl restart disterd",
-    );
   }
 
   async #answers(): Promise<boolean> {

@@ -9,6 +9,7 @@ import { lightFetch } from "@dister/client/internal";
 import { localNodeKeyPath } from "@dister/model/access";
 import { DisterError } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
+import { onDisk } from "@dister/types/internal/files";
 import type { Program } from "../own-programs.ts";
 import type { UpOptions } from "../session/session.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
@@ -152,7 +153,7 @@ function newsOf({ name, pid }: LocalNode, { event, self, text }: LogLine): strin
 
 /** Runs `disterd` until it ends or `signal` aborts; resolves with its exit code or signal, as text. */
 function runDaemon(node: LocalNode, { daemon, env, show, signal }: DaemonContext): Promise<string> {
-  mkdirSync(node.directory, { recursive: true, mode: 0o700 });
+  onDisk("create", node.directory, () => mkdirSync(node.directory, { recursive: true, mode: 0o700 }));
   // Detached, so that Ctrl-C reaches only `up`. The IPC channel closes when `up` ends, even if it is killed, and the daemon
   // then stops. Its own working directory keeps it from reading another dister.json.
   const child = spawn(daemon[0], [...daemon.slice(1), ...node.args], {

@@ -6,7 +6,8 @@ import { join, parse } from "node:path";
 const [first] = process.argv.slice(2);
 if (first === "--licenses") {
   // The reader, for example `head`, may close the pipe.
-  process.stdout.on("error", () => {}).write(readFileSync(join(__dirname, "LICENSES.txt")));
+  process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => (process.exitCode = code === "EPIPE" ? 0 : 74));
+  process.stdout.write(readFileSync(join(__dirname, "LICENSES.txt")));
 } else if (parse(process.argv0).name === "disterd") {
   start("disterd");
 } else if (first === "disterd") {

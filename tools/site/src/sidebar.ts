@@ -37,7 +37,7 @@ function sectionsOf(file: string): Section[] {
 function linksIn(file: string, tokens: readonly Token[]): DefaultTheme.SidebarItem[] {
   return tokens.flatMap((token, start) => {
     if (token.type !== "link_open") return [];
-    const { path, hash } = resolveLink(file, token.attrGet("href")!);
+    const { path, hash } = resolveLink(file, String(token.attrGet("href")));
     const page = pageOf(path);
     if (page === undefined) return [];
     const end = tokens.findIndex(({ type }, index) => index > start && type === "link_close");

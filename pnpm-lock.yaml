@@ -625,6 +625,9 @@ importers:
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       tsup:
         specifier: 'catalog:'
         version: 9.0.0(@microsoft/api-extractor@7.61.3(@types/node@26.6.13))(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.36)(yaml@2.9.1)

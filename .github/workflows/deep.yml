@@ -38,6 +38,7 @@ jobs:
     timeout-minutes: 50
     steps:
       - uses: actions/checkout@v6
-        with: { persist-credentials: false }
+        # A test builds the last release from its commit.
+        with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --system --add safe.directory '*'
       - run: .ci/run deep ${{ matrix.part }}

@@ -1,4 +1,4 @@
-import { RIGHTS, type Rule } from "@dister/types/internal";
+import { RIGHTS, type StoredRule } from "@dister/types/internal";
 import { expect, test, vi } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -8,7 +8,17 @@ const TOKENS = {
   shop: ["service:read shop", "kv:read shop", "kv:read a/store/", "kv:read a/shop/1", "kv:read a/shop/"],
   twin: ["service:read shop", "kv:read shop", "kv:read a/store/", "kv:read a/shop/"],
   idle: [],
-} satisfies Record<string, Rule[]>;
+  exact: [
+    "service:read=shop",
+    "kv:read=shop",
+    "kv:write=shop",
+    "kv:read=a/shop/1",
+    "kv:read=a/shop/2",
+    "kv:read a/store/",
+    "kv:read=a/store/1",
+    "kv:read=missing",
+  ],
+} satisfies Record<string, StoredRule[]>;
 const idOf = (name: string): string => String(Object.keys(TOKENS).indexOf(name)).repeat(16);
 
 /** The teams shop and bank, each with keys and a service. Each token also has the empty role of its name. */
@@ -63,6 +73,26 @@ test.each([
   ["agent/members?", []],
 ])("%s is sorted, and has each visible name once", async (path, names) => {
   expect(await (await twoTeams()).json(`GET ${path}&token=shop`)).toEqual(names);
+});
+
+test("a rule with an exact name lists and writes that name, and no longer one", async () => {
+  const agent = await twoTeams();
+  for (const key of ["shop-db", "a/shop/10", "missing/1"]) await agent.json(`PUT kv/${key}?token=root`);
+  await agent.json("PUT agent/service/register?token=root", { Name: "shop-db" });
+  const read = (path: string) => agent.json(`GET ${path}&token=exact`);
+  expect(await read("kv/?keys")).toEqual(["a/shop/1", "a/shop/2", "a/store/1", "shop"]);
+  expect(await read("kv/a/?keys&separator=/")).toEqual(["a/shop/", "a/store/"]);
+  expect(await read("kv/shop?recurse")).toMatchObject([{ Key: "shop" }]);
+  expect(await read("catalog/services?")).toEqual({ shop: [] });
+  const lines = [
+    "GET kv/missing?recurse",
+    "GET kv/shop-db?",
+    "DELETE kv/shop?recurse",
+    "PUT kv/shop-db?",
+    "PUT kv/shop?",
+  ];
+  const replies = await Promise.all(lines.map((line) => agent.call(`${line}&token=exact`)));
+  expect(replies.map(({ status }) => status)).toEqual([404, 403, 403, 403, 200]);
 });
 
 test("the status is open to every caller, while single records and writes are not", async () => {

@@ -1,7 +1,7 @@
-import { rulesOf } from "@dister/model/access";
+import { namesOf, prefixesOf, rulesOf } from "@dister/model/access";
 import type { Store } from "@dister/store";
 import { DisterError } from "@dister/types";
-import { type BackendCall, type Permission, RIGHTS, type Rule, tokenIdOf } from "@dister/types/internal";
+import { type BackendCall, type Permission, RIGHTS, type Right, type Rule, tokenIdOf } from "@dister/types/internal";
 
 /** Access control by the tokens of a store, in which the name of a token is its secret, and so is any secret with its id. */
 export function rightsOf(store: Store, secret: string | undefined): Omit<BackendCall, "write" | "end"> {
@@ -12,10 +12,15 @@ export function rightsOf(store: Store, secret: string | undefined): Omit<Backend
     if (token === undefined) throw new DisterError("DISTER_ERR_TOKEN", { got: "an unknown token" });
     return rulesOf(token, access);
   };
-  const prefixes = (right: string): string[] =>
-    rules().flatMap((rule) => (rule.split(" ")[0] === right ? [rule.slice(right.length + 1)] : []));
-  const allows = (need: Permission): boolean =>
-    need.right === "lease" || prefixes(need.right).some((prefix) => (need.name ?? "").startsWith(prefix));
+  const prefixes = (right: Right): string[] => prefixesOf(rules(), right);
+  const allows = (need: Permission): boolean => {
+    if (need.right === "lease") return true;
+    const { right, name = "", isPrefix } = need;
+    return (
+      prefixes(right).some((prefix) => name.startsWith(prefix)) || (!isPrefix && namesOf(rules(), right).includes(name))
+    );
+  };
+  const hasNoToken = (): boolean => secret === undefined && store.access().tokens.size > 0;
   return {
     identify: () => void rules(),
     require: (needs) => {
@@ -24,7 +29,7 @@ export function rightsOf(store: Store, secret: string | undefined): Omit<Backend
       return undefined;
     },
     allows,
-    names: () => [],
-    prefixes: (right) => (secret === undefined && store.access().tokens.size > 0 ? [] : prefixes(right)),
+    names: (right) => (hasNoToken() ? [] : namesOf(rules(), right)),
+    prefixes: (right) => (hasNoToken() ? [] : prefixes(right)),
   };
 }

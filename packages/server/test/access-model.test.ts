@@ -10,12 +10,16 @@ import { Router } from "../src/transport/router.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
-/** The model: each need has a rule of its right whose prefix starts its name. `|` separates alternatives, `*` is any prefix. */
+/**
+ * The model: each need has a rule of its right with the same name, or with a prefix of that name. In a need, `|` separates
+ * alternatives, `*` is any name, and `a...` is all names that begin with `a`.
+ */
 function isAllowed(rules: readonly string[], needs: readonly string[]): boolean {
   const covers = (rule: string, need: string): boolean => {
-    const [right, prefix = ""] = rule.split(" ");
+    const [right, granted = "*"] = rule.split(" ");
     const [needed, name = ""] = need.split(" ");
-    return right === needed && (name === "*" || name.startsWith(prefix));
+    const isCovered = /[*-]$/.test(granted) ? name.startsWith(granted.replace("*", "")) : name === granted;
+    return right === needed && (name === "*" || isCovered);
   };
   return needs.every((need) => need.split("|").some((one) => rules.some((rule) => covers(rule, one))));
 }
@@ -34,14 +38,15 @@ function keyRows(x: string, y: string, lease: number): Row[] {
       (path): Row => [`GET /api/v1/${path}${x}`, [read]],
     ),
     ...["prefix", "separator=/&prefix", "contains=a&prefix"].map(
-      (name): Row => [`GET /api/v1/keys?${name}=${x}`, [read]],
+      (name): Row => [`GET /api/v1/keys?${name}=${x}`, [`${read}...`]],
     ),
-    ...["key", "prefix", "lock", "locks"].map((name): Row => [`GET /api/v1/watch?${name}=${x}`, [read]]),
+    ...["key", "lock"].map((name): Row => [`GET /api/v1/watch?${name}=${x}`, [read]]),
+    ...["prefix", "locks"].map((name): Row => [`GET /api/v1/watch?${name}=${x}`, [`${read}...`]]),
     [`GET /api/v1/values/${x}?consistency=local`, [read]],
-    [`GET /api/v1/watch/state?prefix=${x}`, [read]],
+    [`GET /api/v1/watch/state?prefix=${x}`, [`${read}...`]],
     [`GET /api/v1/subscribers?key=${x}`, [read]],
     [`GET /api/v1/keys?after=${x}`, ["kv:read"]],
-    [`GET /api/v1/watch/changes?prefix=${x}&from=0&waitMs=0`, [read]],
+    [`GET /api/v1/watch/changes?prefix=${x}&from=0&waitMs=0`, [`${read}...`]],
     ["POST /api/v1/batch/set-keys", [write, `kv:write ${y}`], { [x]: "", [y]: "" }],
     ["POST /api/v1/batch/set-keys?ifAbsent=true", [write, read], { [x]: "" }],
     [`POST /api/v1/batch/set-keys?fence=${y}:1`, [write, `kv:read ${y}`], { [x]: "" }],
@@ -58,7 +63,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     ],
     [
       "POST /api/v1/transactions",
-      [read, `kv:write ${y}`],
+      [read, `kv:write ${y}...`],
       {
         then: [
           { op: "get", key: x },
@@ -75,7 +80,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     [`POST /api/v1/leases/${lease}/renew`, ["admin"]],
     ["POST /api/v1/batch/renew-leases", ["admin"], [lease]],
     [`DELETE /api/v1/leases/${lease + 1e12}`, ["admin"]],
-    [`GET /api/v1/locks?prefix=${x}`, [read]],
+    [`GET /api/v1/locks?prefix=${x}`, [`${read}...`]],
     [`GET /api/v1/locks/-?name=${x}`, [read]],
     ["GET /api/v1/locks", ["kv:read"]],
     [`GET /api/v1/locks/${x}`, [read]],
@@ -93,13 +98,12 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
   const script = { checks: [{ type: "custom", script: "/bin/true" }] };
   const reads = [
     ...["", "/checks", "/balance", "/balance/many", "/balance/explain"].map((below) => `services/${x}${below}`),
-    ...["services?prefix", "prometheus/targets?prefix", "prometheus/targets?name", "watch?service"].map(
-      (path) => `${path}=${x}`,
-    ),
+    ...["prometheus/targets?name", "watch?service"].map((path) => `${path}=${x}`),
   ];
   const instancePath = `/api/v1/services/${x}/instances/${y}`;
   return [
     ...reads.map((path): Row => [`GET /api/v1/${path}`, [read]]),
+    ...["services", "prometheus/targets"].map((path): Row => [`GET /api/v1/${path}?prefix=${x}`, [`${read}...`]]),
     [`GET /api/v1/subscribers?service=${x}`, [read]],
     [`POST /api/v1/subscribers/acknowledge?service=${x}&name=a&subscriber=1&logId=0`, [read]],
     ...["/api/v1/services", "/api/v1/prometheus/targets?name=", "/api/v1/watch?service=*"].map(
@@ -290,8 +294,10 @@ test("no request passes without a token, or with a wrong secret for a known id",
 
 test("exactly the requests that the model allows pass, by HTTP and WebSocket, at every member and at a client node", async () => {
   const lease = (await asRoot<{ id: number }>("POST", "/api/v1/leases", { ttlMs: 3_600_000 })).body.id;
-  const name = fc.constantFrom("a", "ab", "abc", "b");
-  const limited = fc.tuple(fc.constantFrom(...PREFIX_RIGHTS), name).map((parts) => parts.join(" ") as Rule);
+  const name = fc.constantFrom("a", "ab", "a-b", "b");
+  const limited = fc
+    .tuple(fc.constantFrom(...PREFIX_RIGHTS), name, fc.constantFrom("", "*", "-"))
+    .map(([right, granted, end]): Rule => `${right} ${granted}${end}`);
   const rules = fc.array(fc.oneof(fc.constantFrom<Rule>(...RIGHTS), limited), { maxLength: 5 });
   let run = 0;
   const property = fc.asyncProperty(rules, rules, name, name, async (own, ofRole, x, y) => {
@@ -311,4 +317,20 @@ test("exactly the requests that the model allows pass, by HTTP and WebSocket, at
     expect(rows.filter((_, at) => allowed[at] === (statuses[at] === 403))).toEqual([]);
   });
   await fc.assert(property, { numRuns: sampleSize(8, 1) * ways.length, endOnFailure: true });
+});
+
+test.for([
+  ["an exact name", "a", "a"],
+  ["an exact name", "a", "ab"],
+  ["a star", "a*", "ab"],
+  ["a separator", "a-", "a-b"],
+  ["a separator", "a-", "a"],
+] as const)("rules with %s, %s, allow what the model says for the name %s", async ([, granted, name]) => {
+  const rules = PREFIX_RIGHTS.map((right): Rule => `${right} ${granted}`);
+  const token = await tokenWith(rules);
+  const rows = rowsOf(name, name, 1e15);
+  for (const { url } of [nodes[0]!, client]) {
+    const statuses = await send(rows, url, false, token);
+    expect(rows.filter(([, needs], at) => isAllowed(rules, needs) === (statuses[at] === 403))).toEqual([]);
+  }
 });

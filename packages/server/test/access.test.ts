@@ -149,7 +149,7 @@ it("a lease belongs to all tokens with the name of its creator", async () => {
 });
 
 it("a list with a prefix has only what the prefix allows", async () => {
-  const token = await tokenWith(["kv:read m", "service:read m"]);
+  const token = await tokenWith(["kv:read m*", "service:read m*"]);
   await asRoot("POST", "/api/v1/batch/set-keys", { "l-other": "", mine: "", "n-other": "" });
   const instances = [{ host: "127.0.0.1", port: 1, checks: [{ type: "ttl", ttlMs: 60_000 }], start: "passing" }];
   await asRoot(

@@ -205,7 +205,7 @@ it("with tokens, an agent needs the right for its name, and loses its lease with
   await until(() => instances().length === 1);
   expect(instances()[0]).not.toHaveProperty("agent");
 
-  const { id, secret: token } = await tokenWith(["agent web"]);
+  const { id, secret: token } = await tokenWith(["agent web1"]);
   await expect((await startAgent(7, { name: "db1", token })).node.agent.join()).rejects.toThrow("'agent db1'");
   await register(await startAgent(8, { name: "web1", token, leaseMs: 1_000 }), [{ checks: [] }], bearer(root));
   await until(() => instances()[0]!.agent !== undefined && statuses() === "1");

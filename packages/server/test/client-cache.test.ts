@@ -45,7 +45,7 @@ async function team(name: string, more: object = {}): Promise<TestToken> {
   await asRoot("POST", "/api/v1/batch/set-services?replace=true", [
     { name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] },
   ]);
-  return tokenWith([`kv:read ${name}`, `service:read ${name}`], { name, ...more });
+  return tokenWith([`kv:read ${name}*`, `service:read ${name}*`], { name, ...more });
 }
 
 describe("the cache of a client node in a cluster with tokens", () => {

@@ -1,4 +1,5 @@
 import { decodeCommand, encodeCommand } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { sampleOf, sampleSize } from "@dister/testing/internal";
 import { type Command, isDisterError, LIMITS } from "@dister/types";
 import { type OperationName, ROUTES } from "@dister/types/internal";
@@ -171,6 +172,7 @@ const parts = {
   clock: systemClock,
   rng: systemRng,
   state,
+  stateVersion: () => STATE_VERSION,
   writes,
   reads: { onServiceChanged: () => undefined },
 } as never;

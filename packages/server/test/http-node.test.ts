@@ -38,7 +38,7 @@ describe("GET /api/v1/members", () => {
         logId: expect.any(Number),
         serviceLogId: 0,
         version: "0.0.0",
-        stateVersion: 5,
+        stateVersion: 6,
         boot: node.node.components.self.info().boot,
         ports: { raft: 10_000 + node.number, repl: 20_000 + node.number, api: Number(new URL(node.url).port) },
         cluster: leader.node.components.identity.current.clusterId,

@@ -7,7 +7,7 @@ import { invalidArgument } from "@dister/types/internal/arguments";
  * `apply` changes. The version that a cluster currently uses is `Membership.stateVersion`.
  * @see docs/formats/versions.md
  */
-export const STATE_VERSION = 5;
+export const STATE_VERSION = 6;
 
 /**
  * Throws if a membership has a newer state version than this release supports. Call it before reading any commands or rows of the

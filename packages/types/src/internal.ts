@@ -23,6 +23,8 @@ export {
   NODE_ROLE,
   nodeTokenName,
   type Rule,
+  type StoredRole,
+  type StoredRule,
   type Token,
   type Tokens,
   type TokenView,

@@ -1,4 +1,5 @@
 import type { Client, NewToken } from "@dister/client";
+import { isExact } from "@dister/model/access";
 import { DisterError } from "@dister/types";
 import {
   type AccessRole,
@@ -22,10 +23,11 @@ import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { listAudit } from "./audit.ts";
+import { ruleNotes } from "./rule-notes.ts";
 import { ownersTable } from "./usage-table.ts";
 
 const RULES =
-  "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin; run SERVICE, deploy SERVICE";
+  "kv:read, kv:write, service:read, service:write, agent, each optionally with a name, which is a prefix if it ends in * / . : - or _; checks, observe, operate, admin; run SERVICE, deploy SERVICE";
 const QUOTA = `Override the default quota of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
 
 interface QuotaOption {
@@ -187,10 +189,15 @@ async function setRole(
   const isOmitted = role.quota === undefined && oldQuota.length > 0;
   const omissions = isOmitted ? [{ what: "quota", keep: ["--quota", oldQuota.join(",")] }] : [];
   if (!force) assertNothingOmitted({ record: `the role ${role.name}`, omissions }, session);
-  return replaced(await client.roles.set(role, write), [
+  const reply = replaced(await client.roles.set(role, write), [
     ...goneItems("rule", old?.rules ?? [], role.rules),
     ...goneItems("quota of", Object.keys(old?.quota ?? {}), Object.keys(role.quota ?? {})),
   ]);
+  if (!role.rules.some(isExact)) return reply;
+  // The new rules may have taken the right to list roles from this very token.
+  const roles = await client.roles.list().catch(() => []);
+  const stored = roles.find(({ name }) => name === role.name)?.rules ?? [];
+  return withNotes(reply, await ruleNotes(client, { given: role.rules, stored }));
 }
 
 export function addAudit(program: Command, session: Session): void {
@@ -203,9 +210,12 @@ export function addAudit(program: Command, session: Session): void {
 
 async function createToken(client: Client, name: string, rules: Rule[], options: CreateOptions): Promise<Reply> {
   const { roles = [], ttl, quota } = options;
-  return created(
-    await client.tokens.create({ name, rules, roles, ...(quota && { quota }), ...(ttl && { ttlMs: ttl }) }),
-  );
+  const token = await client.tokens.create({ name, rules, roles, ...(quota && { quota }), ...(ttl && { ttlMs: ttl }) });
+  return withNotes(created(token), await ruleNotes(client, { given: rules, stored: token.rules }));
+}
+
+function withNotes(reply: Reply, notes: readonly string[]): Reply {
+  return notes.length === 0 ? reply : { ...reply, note: [reply.note ?? [], notes].flat().join("\n") };
 }
 
 /** Parses one `--quota` option, and merges it with earlier ones. The node validates the ranges of the amounts. */

@@ -15,7 +15,7 @@ export function createToken(): Action {
     verb: "Create token",
     title: "Create a token",
     effect:
-      "Rules are kv:read, kv:write, service:read, service:write, and agent with an optional prefix; checks, observe, operate, and admin.",
+      "Rules are kv:read, kv:write, service:read, service:write, and agent with an optional name, which is a prefix if it ends in * / . : - or _; checks, observe, operate, and admin.",
     disabledReason: denied("admin") ?? (caller.value?.id ? undefined : "Needs a token: run dister token bootstrap"),
     fields: [
       { label: "Name" },

@@ -7,6 +7,6 @@ import type { Right, Rule } from "@dister/types/internal";
  */
 export function missingRight(rules: readonly Rule[], right: Right, name?: string): string | undefined {
   if (grantedPrefixes(rules, right).some((prefix) => name?.startsWith(prefix) ?? true)) return undefined;
-  if (name !== undefined && grantedNames(rules, right).includes(name)) return undefined;
+  if (grantedNames(rules, right).some((exact) => exact === (name ?? exact))) return undefined;
   return `Needs the right ${right}${name ? ` for ${name}` : ""}`;
 }

@@ -1,12 +1,12 @@
 import type { Page as KeyPage, KvRecord } from "@dister/client";
 import { hiddenLines, isEnvironment } from "@dister/model/environment";
-import { isReservedKey } from "@dister/model/keys";
+import { isReservedKey, prefixIncludes } from "@dister/model/keys";
 import { countText } from "@dister/model/text";
 import { useEffect, useMemo } from "preact/hooks";
 import { deleteFolder } from "../actions/keys.ts";
 import { createKey } from "../live/drafts.ts";
 import { hrefWith, route } from "../live/route.ts";
-import { client, denied, prefixes } from "../live/session.ts";
+import { client, denied, prefixes, wholeNames } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useRead } from "../live/use-read.ts";
 import { useChanges } from "../live/use-watches.ts";
@@ -61,6 +61,7 @@ export function KeysPage({ status }: Cluster) {
 
 /** A search starts once the user has stopped typing for this long. */
 const TYPING_MS = 250;
+const LOCAL = { consistency: "local" } as const;
 
 interface Place {
   prefix: string;
@@ -70,29 +71,34 @@ interface Place {
 
 /**
  * Reads one page of a folder of keys, or of a search in the folder and its subfolders. If the token cannot read the folder, the
- * prefixes that it can read (`roots`) are shown as subfolders.
+ * prefixes that it can read (`roots`) are shown as subfolders, beside the keys that it can read by their exact `names`.
  */
-function usePage({ prefix, after, search }: Place, roots: readonly string[]) {
-  const isReadable = !denied("kv:read", prefix);
+function usePage({ prefix, after, search }: Place, roots: readonly string[], names: readonly string[]) {
+  const isReadable = prefixes("kv:read").some((granted) => prefix.startsWith(granted));
   const ended = useMemo(() => new AbortController(), [prefix, after, search]);
   useEffect(() => () => ended.abort(), [ended]);
   const page = useRead<KeyPage>(async () => {
+    const reads = names.filter((name) => name.includes(search)).map((name) => client.kv.record(name, LOCAL));
+    const named = after ? [] : (await Promise.all(reads)).filter((record) => record !== undefined);
     if (search) {
       await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
-      return searchKeys(client.kv, { prefixes: isReadable ? [prefix] : roots, contains: search, after }, ended.signal);
+      const query = { prefixes: isReadable ? [prefix] : roots, contains: search, after };
+      const found = await searchKeys(client.kv, query, ended.signal);
+      return { ...found, items: [...named, ...found.items] };
     }
-    if (!isReadable) return { items: [], folders: roots, next: null };
-    return client.kv.page(prefix, { after, separator: "/", consistency: "local" });
+    if (!isReadable) return { items: named, folders: roots, next: null };
+    return client.kv.page(prefix, { after, separator: "/", ...LOCAL });
   }, [ended]);
   // Refresh a folder after changes, but not a search, which is too expensive to repeat.
-  useChanges(isReadable && !search ? [{ prefix }] : [], page.refresh);
+  useChanges(search ? [] : isReadable ? [{ prefix }] : names.map((key) => ({ key })), page.refresh);
   return page;
 }
 
 function Folder(place: Place) {
   const { prefix, search } = place;
   const roots = prefixes("kv:read").filter((one) => one.startsWith(prefix));
-  const page = usePage(place, roots);
+  const names = wholeNames("kv:read").filter((name) => prefixIncludes(prefix, name));
+  const page = usePage(place, roots, names);
   const path = prefix.match(/[^/]*\//gy) ?? [];
   const short = (name: string) => visible(name.slice(path.join("").length) || name);
   const linkTo = (row: string | KvRecord) =>
@@ -117,7 +123,7 @@ function Folder(place: Place) {
           </a>
         ))}
       </nav>
-      <Loaded from={page} denial={roots.length > 0 ? undefined : denied("kv:read", prefix)}>
+      <Loaded from={page} denial={roots.length + names.length > 0 ? undefined : denied("kv:read", prefix)}>
         {({ folders = [], items, next }) => (
           <>
             <Notice

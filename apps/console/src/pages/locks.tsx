@@ -1,7 +1,8 @@
+import type { LockView } from "@dister/client";
 import { durationText } from "@dister/model/text";
 import { holderName, releaseLock } from "../actions/locks.ts";
 import { route } from "../live/route.ts";
-import { client, denied, prefixes } from "../live/session.ts";
+import { client, denied, prefixes, wholeNames } from "../live/session.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import { useChanges } from "../live/use-watches.ts";
 import { visible } from "../model/format.ts";
@@ -14,8 +15,18 @@ import { Table } from "../parts/table.tsx";
 /** The maximum number of keys that are shown for a lease. */
 const KEYS_MAX = 5;
 
+/** Returns one lock, or nothing if it is not in use. Listing would need the right for all names that begin with this one. */
+async function lockNamed(lock: string): Promise<LockView[]> {
+  for await (const { entries } of client.watchState({ lock }))
+    return [...entries.values()].flatMap((event) => event.lock ?? []);
+  return [];
+}
+
 export function LocksPage() {
-  const list = async () => (await Promise.all(prefixes("kv:read").map((prefix) => client.locks({ prefix })))).flat();
+  const list = async () => {
+    const below = prefixes("kv:read").map((prefix) => client.locks({ prefix }));
+    return (await Promise.all([...wholeNames("kv:read").map(lockNamed), ...below])).flat();
+  };
   const locks = useRead(list, []);
   // Poll the leases, because a renewal changes the remaining time without causing an event.
   const leases = useRead(() => (denied("observe") ? undefined : client.leases()), [], REFRESH_MS);
@@ -24,7 +35,7 @@ export function LocksPage() {
   const held = Map.groupBy(locks.data ?? [], ({ holder }) => holder?.lease);
   const locksOf = (lease: number) => (held.get(lease) ?? []).map(({ name }) => name);
   useChanges(
-    prefixes("kv:read").map((prefix) => ({ locks: prefix })),
+    [...wholeNames("kv:read").map((lock) => ({ lock })), ...prefixes("kv:read").map((locks) => ({ locks }))],
     locks.refresh,
   );
   return (

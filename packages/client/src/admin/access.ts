@@ -7,6 +7,7 @@ import {
   WHOLE_LIST,
   type WriteOptions,
 } from "../connection/caller.ts";
+import { type OwnToken, ownToken } from "../connection/own-token.ts";
 import { assertOptions } from "../connection/settings.ts";
 import type { WriteResult } from "../kv/kv.ts";
 
@@ -44,7 +45,7 @@ export interface TokensClient {
    * Returns this client's token with all its access rules, and how much of its storage quota is used. The id is null
    * if the client has no token.
    */
-  self(options?: CallOptions): Promise<OperationReply<"token.self">>;
+  self(options?: CallOptions): Promise<OwnToken>;
   /**
    * Revokes tokens by their ids.
    * @throws DisterError `DISTER_ERR_CONFLICT` for the last token with the right `admin`.
@@ -92,7 +93,7 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
         return await caller.call("token.create", { body: token }, options);
       },
       list: (options) => caller.call("token.list", WHOLE_LIST, options).then(itemsOf),
-      self: (options) => caller.call("token.self", {}, options),
+      self: (options) => caller.call("token.self", {}, options).then(ownToken),
       revoke: (id, options) => caller.call("token.revoke", { query: { id } }, options),
     },
     owners: {

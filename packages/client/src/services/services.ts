@@ -10,6 +10,7 @@ import {
   WRITE_OPTIONS,
   type WriteOptions,
 } from "../connection/caller.ts";
+import { ownToken } from "../connection/own-token.ts";
 import { checkedInteger, checkedName } from "../connection/settings.ts";
 import { READ_OPTIONS, type ReadOptions, type WriteResult } from "../kv/kv.ts";
 import type { Service, ServiceChecks, ServiceDefinition } from "./instances.ts";
@@ -120,7 +121,7 @@ export function servicesClient(caller: Caller): ServicesClient {
       return await caller.call("service.list", { query }, options, ["prefix", ...READ_OPTIONS]).then(itemsOf);
     },
     async listReadable(options = {}) {
-      const { rules } = await caller.call("token.self", {}, options, READ_OPTIONS);
+      const { rules } = ownToken(await caller.call("token.self", {}, options, READ_OPTIONS));
       const services = servicesClient(caller);
       const lists = await Promise.all([
         ...grantedPrefixes(rules, "service:read").map((prefix) => services.list({ ...options, prefix })),

@@ -2,6 +2,12 @@ import { compareText } from "@dister/model/collections";
 import { prefixIncludes } from "@dister/model/keys";
 import type { BackendCall, Right } from "@dister/types/internal";
 
+/** One key, or all keys with a prefix. */
+export interface VisiblePart {
+  readonly name: string;
+  readonly isPrefix: boolean;
+}
+
 /** The names that a caller can see in a list. The rights are captured at construction, because the reply is generated later. */
 export class VisibleNames {
   /** The prefixes of the visible names, sorted. No prefix starts with another. */
@@ -25,9 +31,14 @@ export class VisibleNames {
     return this.#hasAll(name) || this.names.includes(name);
   }
 
-  /** Returns the sorted prefixes that cover the visible keys below `prefix`. Keys that are visible only by their whole name are left out. */
-  below(prefix: string): string[] {
-    return this.#hasAll(prefix) ? [prefix] : this.prefixes.filter((one) => prefixIncludes(prefix, one));
+  /** Returns the sorted prefixes and whole names that cover the visible keys below `prefix`. */
+  below(prefix: string): VisiblePart[] {
+    if (this.#hasAll(prefix)) return [{ name: prefix, isPrefix: true }];
+    const names = new Set(this.names.filter((name) => !this.#hasAll(name)));
+    return [...this.prefixes, ...names]
+      .filter((name) => prefixIncludes(prefix, name))
+      .sort(compareText)
+      .map((name) => ({ name, isPrefix: !names.has(name) }));
   }
 
   #hasAll(prefix: string): boolean {

@@ -16,6 +16,7 @@ import {
   type RouteParts,
   type Routes,
 } from "../calls/route.ts";
+import type { VisiblePart } from "../calls/visible-names.ts";
 import { type KvOperation, VERBS } from "./kv-plan.ts";
 import { transact } from "./kv-transaction.ts";
 
@@ -83,13 +84,13 @@ function prefixQuery({ name: prefix, query }: ConsulCall, { backend: { state }, 
       const [first, second] = visible.below(prefix);
       // With several visible parts, use the index of the whole prefix, so that one scan suffices however many rules the caller
       // has.
-      return first === undefined ? 1 : indexes.prefix(second === undefined ? first : prefix);
+      return first === undefined ? 1 : indexes.prefix(second === undefined ? first.name : prefix);
     },
     reply: (visible) => {
       const keys = state.kvFrozen(prefix);
       const parts = visible.below(prefix);
-      const isEmpty = parts.every((part) => keys.kvPage({ prefix: part, after: "", limit: 1 }).length === 0);
       const page = { prefix, after: "", limit: PAGE_KEYS };
+      const isEmpty = recordsOf(keys, parts, { ...page, limit: 1 }).next().done;
       if (!query.has("keys")) return isEmpty ? NOT_FOUND : entries(recordsOf(keys, parts, page));
       if (isEmpty && prefix !== "") return NOT_FOUND;
       const folders = { ...page, separator: query.get("separator") || query.get("seperator") || undefined };
@@ -98,16 +99,18 @@ function prefixQuery({ name: prefix, query }: ConsulCall, { backend: { state }, 
   };
 }
 
-/** Yields the keys that start with any of the sorted prefixes. With a separator, yields only the first key of each folder. */
+/** Yields the keys of the sorted parts. With a separator, yields only the first key of each folder. */
 function* recordsOf(
   keys: Pick<BackendState, "kvPage">,
-  prefixes: readonly string[],
+  parts: readonly VisiblePart[],
   first: KvPageQuery,
 ): Generator<KvRecord> {
   let { after, limit } = first;
-  for (const prefix of prefixes) {
+  for (const { name, isPrefix } of parts) {
     for (;;) {
-      const records = keys.kvPage({ prefix, after, limit });
+      const records = isPrefix
+        ? keys.kvPage({ prefix: name, after, limit })
+        : keys.kvPage({ prefix: name, after, limit: 1 }).filter(({ key }) => key === name);
       if (records.length === 0) break;
       const folder = records.findIndex(({ key }) => folderOf(key, first) !== undefined);
       yield* folder < 0 ? records : records.slice(0, folder + 1);

@@ -14,10 +14,7 @@ export interface Rights {
   readonly hasTokens: boolean;
   readonly token?: { readonly name: string; readonly expiresMs: number } | undefined;
   readonly prefixes: Readonly<Partial<Record<Right, readonly string[]>>>;
-  /**
-   * For the token of a node, the access rules that it got when the node was invited. They match whole service names, not
-   * prefixes.
-   */
+  /** The rules for exactly one name. They include those that the token of a node got when the node was invited. */
   readonly exactRules?: readonly string[] | undefined;
   /** True if the token can drain the machine of the client node. */
   readonly ownsMachine: boolean;
@@ -61,12 +58,14 @@ export function briefingRoutes(parts: RouteParts): Routes {
       const granted = RIGHTS.map((right) => [right, access.prefixes(right)] as const).filter(
         ([, all]) => all.length > 0,
       );
+      const named = RIGHTS.flatMap((right) => access.names(right).map((name) => `${right} ${name}`));
+      const isValid = granted.length + named.length > 0;
       const rights: Rights = {
         hasTokens: tokens.size > 0,
         token: token && { name: token.name, expiresMs: token.expiresMs },
         prefixes: Object.fromEntries(granted),
-        exactRules: token?.node && token.rules,
-        ownsMachine: granted.length > 0 && machineNeeds(node().name).every((need) => access.allows(need)),
+        exactRules: [...(token?.node ? token.rules : []), ...named],
+        ownsMachine: isValid && machineNeeds(node().name).every((need) => access.allows(need)),
       };
       const isAgent = rights.ownsMachine && access.allows({ right: "agent", name: node().name.toLowerCase() });
       return json({ rights, inventory: isAgent && query.has("inventory") ? inventoryOf(node(), parts) : undefined });

@@ -1,4 +1,5 @@
 import { type Access, type Authorization, nodeTokenName, type Rule, type Token } from "@dister/types/internal";
+import { writtenRules } from "./stored-rules.ts";
 
 export function isExpired({ expiresMs }: Pick<Token, "expiresMs">, wallMs: number): boolean {
   return expiresMs !== 0 && wallMs >= expiresMs;
@@ -14,9 +15,9 @@ export function grantsRights({ rules, roles }: Pick<Token, "rules" | "roles">): 
   return rules.length + roles.length > 0;
 }
 
-/** Rules of a token, including those of its roles. */
-export function rulesOf({ rules, roles }: Pick<Token, "rules" | "roles">, access: Pick<Access, "roles">): Rule[] {
-  return [...rules, ...roles.flatMap((name) => access.roles.get(name)?.rules ?? [])];
+/** The rules of a token as users write them, including those of its roles. */
+export function rulesOf(token: Pick<Token, "rules" | "roles" | "node">, access: Pick<Access, "roles">): Rule[] {
+  return [token, ...token.roles.flatMap((name) => access.roles.get(name) ?? [])].flatMap(writtenRules);
 }
 
 /**

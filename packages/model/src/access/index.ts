@@ -9,4 +9,5 @@ export {
   type RequestIdParts,
   RequestNumbers,
 } from "./request-id.ts";
-export { prefixesOf } from "./rules.ts";
+export { asPrefix, isExact, namesOf, prefixesOf, withoutStar } from "./rules.ts";
+export { EXACT_NAMES_VERSION, isStoredExact, storedRule, writtenRules } from "./stored-rules.ts";

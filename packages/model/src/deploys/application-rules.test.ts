@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { grantedNames, grantedPrefixes } from "./application-rules.ts";
 
 test("rules grant a right for their shortest prefixes only", () => {
-  const rules = ["kv:read a/b", "kv:read a/", "kv:read c d", "admin"] as const;
+  const rules = ["kv:read a/b", "kv:read a/", "kv:read c d*", "admin"] as const;
   expect(grantedPrefixes(rules, "kv:read")).toEqual(["a/", "c d"]);
 });
 
@@ -22,7 +22,7 @@ test("the rule deploy can write neither the reports of instances nor the public 
 });
 
 test("the name of an application is granted as a whole, so that shop cannot read shopping", () => {
-  const rules = ["run shop", "deploy shop", "run bank", "service:read b"] as const;
+  const rules = ["run shop", "deploy shop", "run bank", "service:read b*"] as const;
   expect(grantedPrefixes(rules, "service:read")).toEqual(["b", "shop:"]);
   expect(grantedNames(rules, "service:read")).toEqual(["shop"]);
 });

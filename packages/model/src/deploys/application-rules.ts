@@ -2,7 +2,7 @@
 // instance, so they are missing here, and only a server can decide them.
 
 import type { ApplicationRight, Right, Rule } from "@dister/types/internal";
-import { argumentsOf, prefixesOf } from "../access/rules.ts";
+import { argumentsOf, namesOf, prefixesOf } from "../access/rules.ts";
 import { publicKeyKey } from "../environment/sealed-value.ts";
 import { deployKeys } from "./deploy-keys.ts";
 
@@ -19,7 +19,7 @@ export function grantedPrefixes(rules: readonly Rule[], right: Right): string[] 
 /** Returns the whole names for which rules grant a right. It leaves out the names that {@link grantedPrefixes} covers. */
 export function grantedNames(rules: readonly Rule[], right: Right): string[] {
   const prefixes = grantedPrefixes(rules, right);
-  const names = new Set(applicationNames(rules, right));
+  const names = new Set([...namesOf(rules, right), ...applicationNames(rules, right)]);
   return [...names].filter((name) => !prefixes.some((prefix) => name.startsWith(prefix))).sort();
 }
 

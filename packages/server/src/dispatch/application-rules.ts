@@ -7,7 +7,7 @@ import type { Permission, Right, Rule } from "@dister/types/internal";
 export interface ApplicationRules {
   /** Returns the ordinary rules that follow from a caller's rules. */
   impliedRules(rules: readonly Rule[]): readonly Rule[];
-  /** Returns the whole names for which a caller's rules grant a right. An ordinary rule can grant only prefixes. */
+  /** Returns the whole names for which a caller's rules grant a right, those of its ordinary rules too. */
   grantedNames(rules: readonly Rule[], right: Right): readonly string[];
   /** Returns undefined if the caller has no such rights. A caller that has them can also create leases. */
   confinedRights(caller: RuleHolder): ConfinedRights | undefined;

@@ -1,4 +1,4 @@
-import { grantsRights, isExpired } from "@dister/model/access";
+import { grantsRights, isExpired, namesOf } from "@dister/model/access";
 import { type Clock, DisterError, type StateReader } from "@dister/types";
 import {
   type Access,
@@ -122,7 +122,7 @@ export class MemberAuthorizer implements Authorizer {
     const missing = policy.firstMissing(needs, state);
     if (missing === undefined) return policy;
     const caller = describeCaller(token);
-    const limit = token?.node && missing.right === "service:write" ? NODE_LIMIT : "";
+    const limit = token?.node && missing.right === "service:write" ? NODE_LIMIT : exactNameAdvice(missing, policy);
     const details = { caller, need: describe(missing) + limit, ...(token === undefined && { isAnonymous: true }) };
     throw new DisterError("DISTER_ERR_DENIED", details, { cause: missing });
   }
@@ -153,6 +153,15 @@ const TOKEN_PROBLEMS = {
 function invalidToken(got: keyof typeof TOKEN_PROBLEMS): DisterError {
   const details = { got, ...(got === "none" && { isAnonymous: true }) };
   return new DisterError("DISTER_ERR_TOKEN", details, { message: TOKEN_PROBLEMS[got] });
+}
+
+/** Says what to write, if the caller has a rule for an exact name that would be enough as a prefix. */
+function exactNameAdvice(need: Permission, { rules }: Policy): string {
+  if (need.right === "lease") return "";
+  const name = namesOf(rules, need.right).find((exact) => need.name?.startsWith(exact));
+  if (name === undefined) return "";
+  const rule = `${need.right} ${name}`;
+  return `. Its rule '${rule}' is for exactly that name; for all names that begin with it, write '${rule}*'`;
 }
 
 function describe(need: Permission): string {

@@ -1,4 +1,4 @@
-import { nodeOfToken, prefixesOf, rulesOf } from "@dister/model/access";
+import { namesOf, nodeOfToken, prefixesOf, rulesOf, writtenRules } from "@dister/model/access";
 import { isOfAgent } from "@dister/model/services";
 import { type LeaseId, logIdIndex, type StateReader } from "@dister/types";
 import {
@@ -43,20 +43,19 @@ export class Policy {
     this.#node = nodeOfToken(token);
     this.rules = access.tokens.size === 0 ? RIGHTS : rulesOf(token ?? { rules: [], roles: [ANONYMOUS] }, access);
     this.authorization = { token: token?.id ?? "", rulesIndex: access.rulesIndex };
-    let prefixRules = this.rules;
+    // The own rules of a node's token count only in `#allowsNode`.
+    let rules = this.rules;
     if (token !== undefined && this.#node !== undefined) {
-      prefixRules = rulesOf({ ...token, rules: [] }, access).filter(
-        (rule) => !NOT_FOR_NODES.has(rule.split(" ", 1)[0]!),
-      );
-      this.rules = [...token.rules, ...prefixRules];
+      rules = rulesOf({ ...token, rules: [] }, access).filter((rule) => !NOT_FOR_NODES.has(rule.split(" ", 1)[0]!));
+      this.rules = [...writtenRules(token), ...rules];
     }
-    const implied = applicationRules?.impliedRules(prefixRules) ?? [];
+    const implied = applicationRules?.impliedRules(rules) ?? [];
     for (const right of RIGHTS) {
-      this.#prefixes.set(right, prefixesOf([...prefixRules, ...implied], right));
-      this.#names.set(right, applicationRules?.grantedNames(prefixRules, right) ?? []);
+      this.#prefixes.set(right, prefixesOf([...rules, ...implied], right));
+      this.#names.set(right, applicationRules?.grantedNames(rules, right) ?? namesOf(rules, right));
     }
     this.confined = applicationRules?.confinedRights({
-      rules: prefixRules,
+      rules,
       owner: token?.name ?? ANONYMOUS,
       description: describeCaller(token),
       has: (right, name) => (name === undefined ? this.#hasAny(right) : this.#has(right, name)),
@@ -83,8 +82,7 @@ export class Policy {
     if (need.right !== "lease" && need.or !== undefined && this.#has(need.or)) return true;
     if (this.#node !== undefined) return this.#allowsNode(this.#node, need, leases);
     if (need.right !== "lease") {
-      if (this.#has(need.right, need.name)) return true;
-      if (!need.isPrefix && this.names(need.right).includes(need.name ?? "")) return true;
+      if (this.#has(need.right, need.name, need.isPrefix)) return true;
       return this.confined?.allows(need, leases) ?? false;
     }
     const canCreate = this.#hasAny("kv:write") || this.#hasAny("service:write") || this.confined !== undefined;
@@ -128,17 +126,19 @@ export class Policy {
     if (id === null) return false;
     const instance = id === undefined ? undefined : state.instance({ service: name!, id });
     if (instance !== undefined && !isOfAgent(instance, state.machine(node))) return false;
-    // The rules from an invitation contain whole names: `web` does not cover `web-admin`.
+    // The rules from an invitation contain whole names, even if one ends in a separator.
     const exact = name === undefined ? right : `${right} ${name}`;
-    return this.token!.rules.some((rule) => rule === exact) || this.#has(right, name);
+    return this.token!.rules.some((rule) => rule === exact) || this.#has(right, name, need.isPrefix);
   }
 
-  #has(right: Right, name = ""): boolean {
-    return this.prefixes(right).some((prefix) => name.startsWith(prefix));
+  /** @param isPrefix - true if the right is needed for all names that begin with `name`. */
+  #has(right: Right, name = "", isPrefix = false): boolean {
+    if (this.prefixes(right).some((prefix) => name.startsWith(prefix))) return true;
+    return !isPrefix && this.names(right).includes(name);
   }
 
   #hasAny(right: Right): boolean {
-    return this.prefixes(right).length > 0;
+    return this.prefixes(right).length + this.names(right).length > 0;
   }
 }
 

@@ -1,5 +1,6 @@
 import { logIdIndex } from "@dister/types";
 import type { MemberEvent } from "@dister/types/internal";
+import { stateVersionOf } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -78,6 +79,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
+  const stateVersion = () => stateVersionOf(member.current?.raft.membership);
   const members = () => member.current?.raft.membership.members ?? [];
   const locate = loopbackLocator(self.id, members, options.checks?.loopbackNames);
   const writes = new Writes({ member, state, reads, locate });
@@ -112,7 +114,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...serviceHandlers({ state, reads: serviceReads, writes, watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
-    ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
+    ...tokenHandlers({ members, stateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads, writes }),

@@ -1,4 +1,11 @@
-import { grantsRights, isExpired, nodeOfToken, rulesOf } from "@dister/model/access";
+import {
+  EXACT_NAMES_VERSION,
+  grantsRights,
+  isExpired,
+  isStoredExact,
+  nodeOfToken,
+  rulesOf,
+} from "@dister/model/access";
 import { compareText } from "@dister/model/collections";
 import { LIMITS } from "@dister/types";
 import { type Access, type AccessCommand, ANONYMOUS, type Authorization, type Token } from "@dister/types/internal";
@@ -28,6 +35,7 @@ const REUSABLE_BYTES_MAX = 0.75 * LIMITS.tokensBytesMax;
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
   tokenAdd: {
     tag: 11,
+    since: ({ token }) => versionOfRules(token),
     codec: struct({ token: TOKEN, isFirst: flag }),
     grows: "nothing",
     apply({ token, isFirst }, context) {
@@ -51,6 +59,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   roleSet: {
     tag: 13,
+    since: ({ role }) => versionOfRules(role),
     codec: struct({ role: ROLE }),
     grows: "nothing",
     apply({ role }, context) {
@@ -104,6 +113,11 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     },
   },
 };
+
+/** A member of an earlier state version would store an exact name, but could not read it. */
+function versionOfRules({ rules }: Pick<Token, "rules">): number {
+  return rules.some(isStoredExact) ? EXACT_NAMES_VERSION : 1;
+}
 
 /**
  * Checks that a command is still authorized when it is applied: its token must still be valid, and the access rules must not have

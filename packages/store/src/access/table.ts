@@ -1,12 +1,12 @@
 import { LIMITS, ROLE as NODE_ROLES } from "@dister/types";
 import {
   type Access,
-  type AccessRole,
   type Amounts,
   type Authority,
   byResource,
   NO_ACCESS_CONTROL,
-  type Rule,
+  type StoredRole,
+  type StoredRule,
   type Token,
 } from "@dister/types/internal";
 import { BytesError } from "../codec/bytes.ts";
@@ -31,8 +31,8 @@ const ONLY_ROW = 0;
 export const TOKEN_ID_BYTES = 16;
 export const TOKEN_ID: Codec<string> = text(1, TOKEN_ID_BYTES);
 
-/** A list of access rules. Each rule is a right and a prefix, and each UTF-16 unit of the prefix takes at most three bytes. */
-const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<Rule>, LIMITS.rulesMax);
+/** A list of access rules. Each rule is a right and a name, and each UTF-16 unit of the name takes at most three bytes. */
+const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<StoredRule>, LIMITS.rulesMax);
 
 const QUOTA = optional(struct<Partial<Amounts>>(byResource(() => optional(uint()))));
 
@@ -68,7 +68,7 @@ export const AUTHORITY: Codec<Authority> = struct<Authority>({
   bridge: text(0, PEM_BYTES_MAX),
 });
 
-export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, quota: QUOTA });
+export const ROLE: Codec<StoredRole> = struct<StoredRole>({ name: NAME, rules: RULES, quota: QUOTA });
 
 /** Stores only the values, because each role contains its name. */
 export const ROLES: Codec<Access["roles"]> = convert(list(ROLE, LIMITS.rolesBytesMax), {

@@ -1,9 +1,9 @@
-import { type AccessRole, type Amounts, ANONYMOUS, type Token, type Tokens } from "@dister/types/internal";
+import { type Amounts, ANONYMOUS, type StoredRole, type Token, type Tokens } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 import { quotaOf } from "./quota.ts";
 
-type Roles = ReadonlyMap<string, AccessRole>;
+type Roles = ReadonlyMap<string, StoredRole>;
 
 /** Stores all tokens, indexed by id, by name, and by the name of the node that they invite. */
 export class StoredTokens implements Tokens {

@@ -1,4 +1,4 @@
-import type { AccessRole, Authority, Token } from "./records.ts";
+import type { Authority, StoredRole, Token } from "./records.ts";
 
 /** Commands for tokens and roles. A command is rejected if afterwards no permanent token would have the right `admin`. */
 export type AccessCommand =
@@ -8,7 +8,7 @@ export type AccessCommand =
    */
   | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }
   | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
-  | { readonly type: "roleSet"; readonly role: AccessRole }
+  | { readonly type: "roleSet"; readonly role: StoredRole }
   /** Deletes roles. Rejected while a token has one of them. */
   | { readonly type: "roleDelete"; readonly names: readonly string[] }
   /**

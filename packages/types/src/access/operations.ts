@@ -80,7 +80,10 @@ export const ACCESS_OPERATIONS = {
     reply: z.object({
       id: name.nullable(),
       name,
-      rules: rules.describe("The rules, including those of the token's roles."),
+      rules: rules.describe(
+        "The rules, including those of the token's roles. Here, a name has no `*`, and is a prefix unless `exactRules` lists the rule.",
+      ),
+      exactRules: rules.exactOptional().describe("Those of `rules` that are for exactly one name, if there are any."),
       usage: OwnerUsageSchema,
       memberHost: z.string().describe("Address of a member, as the others reach it; 127.0.0.1 if all use loopback."),
     }),

@@ -3,8 +3,14 @@ import type { ApplicationRight, PREFIX_RIGHTS, Right } from "../base/permission.
 import type { Role } from "../cluster/node-info.ts";
 import type { Amounts } from "./quotas.ts";
 
-/** A right, optionally with a space and a prefix or an application: `kv:read app/`, `run shop`. */
+/**
+ * A right, optionally with a space and a name: `service:write orders`, `run shop`. A name is a prefix if it ends in `*`, or in one of
+ * `/ . : - _`, as in `kv:read shop/`. Otherwise it is exact.
+ */
 export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number] | ApplicationRight} ${string}`;
+
+/** A rule in the state. There, a name behind a space is always a prefix and has no `*`, and an exact name stands behind `=`. */
+export type StoredRule = Rule | `${(typeof PREFIX_RIGHTS)[number]}=${string}`;
 
 /** The name for callers without a token, and of the role that holds their rules. */
 export const ANONYMOUS = "anonymous";
@@ -31,7 +37,7 @@ export interface Token {
    * over from an old one.
    */
   readonly name: string;
-  readonly rules: readonly Rule[];
+  readonly rules: readonly StoredRule[];
   readonly roles: readonly string[];
   /** When the token expires, in milliseconds since 1970; 0: never. Like the expiry of a certificate, it follows the wall clock. */
   readonly expiresMs: number;
@@ -74,7 +80,8 @@ export interface Authority {
 }
 
 /** A token in replies. */
-export interface TokenView extends Omit<Token, "hash" | "expiresMs" | "node"> {
+export interface TokenView extends Omit<Token, "hash" | "rules" | "expiresMs" | "node"> {
+  readonly rules: readonly Rule[];
   /** ISO 8601 in UTC; null: never. */
   readonly expires: string | null;
 }
@@ -88,6 +95,11 @@ export interface AccessRole {
    * this role.
    */
   readonly quota?: Partial<Amounts>;
+}
+
+/** A role as the cluster stores it. */
+export interface StoredRole extends Omit<AccessRole, "rules"> {
+  readonly rules: readonly StoredRule[];
 }
 
 /** The tokens of a cluster. Lists have no defined order. */
@@ -113,7 +125,7 @@ export interface Access {
   readonly rulesLogId: LogId;
   /** The current tokens. Unlike the other fields, they change in place. */
   readonly tokens: Tokens;
-  readonly roles: ReadonlyMap<string, AccessRole>;
+  readonly roles: ReadonlyMap<string, StoredRole>;
   /** The CA of the cluster. Present only if the cluster was created by `dister init`. */
   readonly authority?: Authority;
 }
@@ -155,7 +167,7 @@ export interface AuditView {
 }
 
 /** What a new token or a role grants. */
-export type Grants = Pick<Token, "rules" | "quota"> & Partial<Pick<Token, "roles">>;
+export type Grants = Pick<TokenView, "rules" | "quota"> & Partial<Pick<Token, "roles">>;
 
 /** The file in `SavePath` in which `dister init` leaves the id and the hash of the root token, separated by a space. */
 export const FIRST_TOKEN_FILE = "first-token";

@@ -17,9 +17,11 @@ const TEN_YEARS_MS = 3_650 * 86_400_000;
 
 export const RuleSchema = chars(LIMITS.keyBytesMax)
   .regex(RULE, {
-    error: `one of ${RIGHTS.join(", ")}; the first five optionally with a space and a prefix; or run or deploy with a space and the name of an application, which has no colon`,
+    error: `one of ${RIGHTS.join(", ")}; the first five optionally with a space and a name, which is a prefix if it ends in * / . : - or _; or run or deploy with a space and the name of an application, which has no colon`,
   })
-  .refine((rule) => rule.isWellFormed() && !rule.endsWith("*"), { error: "a prefix of well-formed text, without *" })
+  .refine((rule) => rule.isWellFormed() && !rule.endsWith("**"), {
+    error: "a name of well-formed text, with at most one * at its end",
+  })
   .transform((rule) => rule as Rule);
 
 export const TokenNameSchema = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, {

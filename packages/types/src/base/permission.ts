@@ -1,7 +1,7 @@
 import { type LeaseId, type LogId, NEW_LEASE } from "./ids.ts";
 
 /**
- * The rights that a rule can limit to names with a prefix. A lock counts as a key of the same name. For `agent`, the names are
+ * The rights that a rule can limit to one name, or to the names with a prefix. A lock counts as a key of the same name. For `agent`, the names are
  * node names.
  */
 export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write", "agent"] as const);

@@ -1,6 +1,6 @@
 import { decodeCommand } from "@dister/store";
 import type { Command, CommandOutcome, LogEntry } from "@dister/types";
-import { ANONYMOUS, type Rule, type Token } from "@dister/types/internal";
+import { ANONYMOUS, type StoredRule, type Token } from "@dister/types/internal";
 import type { Process } from "../simulation/process.ts";
 import { hasEffect } from "./17-write-outcomes.ts";
 import type { Invariant } from "./invariant.ts";
@@ -15,7 +15,7 @@ export const GUARDED_PREFIX = "t/";
 export class AuthorizedWrites implements Invariant {
   readonly name = "19-authorized-writes";
   readonly #tokens = new Map<string, Token>();
-  readonly #roles = new Map<string, readonly Rule[]>();
+  readonly #roles = new Map<string, readonly StoredRule[]>();
   #lastIndex = 0;
 
   applied(_process: Process, entries: readonly LogEntry[], outcomes: readonly (CommandOutcome | undefined)[]): void {
@@ -40,7 +40,7 @@ export class AuthorizedWrites implements Invariant {
     const token = caller === ANONYMOUS ? { rules: [], roles: [ANONYMOUS] } : this.#tokens.get(caller);
     if (token === undefined) throw new Error(`the revoked token ${caller} wrote ${key} at ${this.#lastIndex}`);
     const rules = [...token.rules, ...token.roles.flatMap((name) => this.#roles.get(name) ?? [])];
-    if (rules.some((rule) => `kv:write ${key}`.startsWith(rule))) return;
+    if (rules.some((rule) => `kv:write ${key}`.startsWith(rule) || rule === `kv:write=${key}`)) return;
     throw new Error(`${caller} wrote ${key} at ${this.#lastIndex} with the rules [${rules.join(", ")}]`);
   }
 }

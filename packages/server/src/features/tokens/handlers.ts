@@ -1,6 +1,23 @@
-import { nodeOfToken } from "@dister/model/access";
+import {
+  asPrefix,
+  EXACT_NAMES_VERSION,
+  isExact,
+  nodeOfToken,
+  storedRule,
+  withoutStar,
+  writtenRules,
+} from "@dister/model/access";
 import { type Clock, DisterError, type Member, type Rng, ROLE, type StateReader } from "@dister/types";
-import { type Access, ANONYMOUS, type Token, type TokenView } from "@dister/types/internal";
+import {
+  type Access,
+  type AccessRole,
+  ANONYMOUS,
+  type Rule,
+  type StoredRole,
+  type StoredRule,
+  type Token,
+  type TokenView,
+} from "@dister/types/internal";
 import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { Handlers } from "../../dispatch/call.ts";
 import { pageOf, sortedPageOf } from "../../dispatch/page.ts";
@@ -13,6 +30,8 @@ import type { Reads } from "../../gateway/reads.ts";
 
 interface TokenParts {
   readonly members: () => readonly Member[];
+  /** The active state version. */
+  readonly stateVersion: () => number;
   readonly state: Pick<StateReader, "access" | "usage">;
   readonly reads: Reads;
   readonly writes: Writes;
@@ -24,6 +43,7 @@ interface TokenParts {
 
 export function tokenHandlers({
   members,
+  stateVersion,
   state,
   reads,
   writes,
@@ -35,6 +55,11 @@ export function tokenHandlers({
   const currentAccess = async (): Promise<Access> => {
     await reads.ready("linearizable");
     return state.access();
+  };
+  const storedRules = async (rules: readonly Rule[]): Promise<StoredRule[]> => {
+    // A member that has not yet heard of the raise would store an exact name as a prefix.
+    if (stateVersion() < EXACT_NAMES_VERSION && rules.some(isExact)) await reads.ready("linearizable");
+    return rules.map((rule) => storedRule(rule, stateVersion()));
   };
 
   return {
@@ -72,6 +97,7 @@ export function tokenHandlers({
         throw forbidden("the cluster has no tokens yet: run `dister token bootstrap` first");
       const { token, secret } = newToken(rng, {
         ...settings,
+        rules: await storedRules(settings.rules),
         expiresMs: ttlMs === undefined ? 0 : clock.wallMs() + ttlMs,
       });
       recordToken(call.auth, token);
@@ -85,16 +111,21 @@ export function tokenHandlers({
       const name = token?.name ?? ANONYMOUS;
       const usage = state.usage(state.access().tokens.size === 0 ? null : name);
       return call.accept(
-        reads.answer({ id: token?.id ?? null, name, rules, usage, memberHost: memberHost(members()) }, "local"),
+        reads.answer(
+          { id: token?.id ?? null, name, ...ownRules(rules), usage, memberHost: memberHost(members()) },
+          "local",
+        ),
       );
     },
     "token.revoke": ({ query }, call) => writes.writeAndReply({ type: "tokenDelete", ids: query.id }, call),
 
-    "role.list": async ({ query }) => sortedPageOf((await currentAccess()).roles.values(), query, ({ name }) => name),
-    "role.set": ({ body }, call) => {
-      const { name: _name, ...grants } = body;
+    "role.list": async ({ query }) =>
+      sortedPageOf([...(await currentAccess()).roles.values()].map(viewRole), query, ({ name }) => name),
+    "role.set": async ({ body }, call) => {
+      const role = { ...body, rules: await storedRules(body.rules) };
+      const { name: _name, ...grants } = viewRole(role);
       call.auth.grants = grants;
-      return writes.writeAndReply({ type: "roleSet", role: body }, call);
+      return await writes.writeAndReply({ type: "roleSet", role }, call);
     },
     "role.delete": ({ query }, call) => writes.writeAndReply({ type: "roleDelete", names: query.name }, call),
 
@@ -102,13 +133,25 @@ export function tokenHandlers({
   };
 }
 
-function recordToken(auth: RequestAuth, { id, name, rules, roles, quota }: Token): void {
+/** Returns the rules of a caller without stars, because the library of 0.6.0 lists the names in `rules` as prefixes. */
+function ownRules(written: readonly Rule[]): { rules: Rule[]; exactRules?: Rule[] } {
+  const exactRules = written.filter((rule) => isExact(rule) && !written.includes(asPrefix(rule)));
+  return { rules: written.map(withoutStar), ...(exactRules.length > 0 && { exactRules }) };
+}
+
+function viewRole(role: StoredRole): AccessRole {
+  return { ...role, rules: writtenRules(role) };
+}
+
+function recordToken(auth: RequestAuth, token: Token): void {
+  const { id, name, rules, roles, quota } = viewToken(token);
   auth.changed = [name, id];
   auth.grants = { rules, roles, ...(quota && { quota }) };
 }
 
-export function viewToken({ hash: _hash, node: _node, expiresMs, ...token }: Token): TokenView {
-  return { ...token, expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
+export function viewToken(token: Token): TokenView {
+  const { hash: _hash, node: _node, expiresMs, ...shown } = token;
+  return { ...shown, rules: writtenRules(token), expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
 }
 
 export function forbidden(reason: string): DisterError {

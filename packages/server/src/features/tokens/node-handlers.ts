@@ -110,7 +110,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
         node: { role: ROLE[role], joinedMs: clock.wallMs() },
       });
       call.auth.changed = [token.name, token.id];
-      call.auth.grants = { rules: token.rules, roles: token.roles };
+      call.auth.grants = { rules: viewToken(token).rules, roles: token.roles };
       call.logId = (await writes.write({ type: "invitationUse", id: invitation.id, token })).logId;
       return null;
     },

@@ -1,0 +1,111 @@
+// Upgrades from the real 0.6.0, which has state version 5.
+
+import { rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect } from "@dister/client";
+import { STATE_VERSION } from "@dister/store/internal";
+import { expect, test } from "vitest";
+import { lastRelease } from "./upgrade/last-release.ts";
+import {
+  ask,
+  bootstrap,
+  finish,
+  lead,
+  PRESENT,
+  roll,
+  SERVERS,
+  start,
+  stateHashes,
+  underLoad,
+} from "./upgrade/rolling.ts";
+
+const released = await lastRelease();
+const connectOld: typeof connect = createRequire(import.meta.url)(released.library).connect;
+const service = (name: string) => ({ name, instances: [{ id: "a", host: "127.0.0.1", port: 1, checks: [] }] });
+
+test("a mixed cluster takes writes under either leader, and its nodes can go back before the finish", async () => {
+  const cluster = await bootstrap(3, released.daemon);
+  const client = await cluster.add({ Role: "client" });
+  expect((await ask(cluster, client, "POST /api/v1/batch/set-services", [service("web")])).status).toBe(200);
+  for (const [program, first, rest] of [
+    [PRESENT, [0], [1, 2, client]],
+    [released.daemon, [2], [1, 0, client]],
+    [PRESENT, [client, 0], [1, 2]],
+  ] as const) {
+    await underLoad(
+      cluster,
+      () => roll(cluster, first, program),
+      () => lead(cluster, 0),
+      () => lead(cluster, 2),
+    );
+    await underLoad(cluster, () => roll(cluster, rest, program));
+    expect((await ask(cluster, client, "GET /api/v1/services/web")).status).toBe(200);
+  }
+  await underLoad(cluster, async () => expect((await finish(cluster)).data).toEqual({ stateVersion: STATE_VERSION }));
+
+  await cluster.kill(2, "SIGTERM");
+  cluster.program = released.daemon;
+  expect((await cluster.run(2).ended).code).toBe(65);
+  cluster.program = PRESENT;
+  await start(cluster, 2);
+  expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
+});
+
+test.for([0, 3, 10])("a crash of all servers %i ms into the finish loses no write", async (delayMs) => {
+  const cluster = await bootstrap(3, released.daemon);
+  await roll(cluster, SERVERS, PRESENT);
+  const crashWhileFinishing = async (): Promise<void> => {
+    const finishing = finish(cluster);
+    await sleep(delayMs);
+    await Promise.all(SERVERS.map((node) => cluster.kill(node)));
+    for (const node of SERVERS) cluster.run(node);
+    await cluster.ready();
+    expect((await finishing).data).toEqual({ stateVersion: STATE_VERSION });
+  };
+  await underLoad(cluster, async () => {}, crashWhileFinishing);
+});
+
+test("a rule of 0.6.0 stays a prefix in its data directory and its backup, and a new one is exact after the finish", async () => {
+  const cluster = await bootstrap(1, released.daemon);
+  const urls = cluster.url(0);
+  await using anonymous = connectOld({ urls });
+  await anonymous.services.register([service("orders"), service("orders-db"), service("web")]);
+  const { secret } = await anonymous.tokens.bootstrap();
+  await using root = connect({ urls, token: secret });
+  const create = () => root.tokens.create({ name: "orders", rules: ["service:read orders"] });
+  const readable = async (library: typeof connect, token: { secret: string }): Promise<string[]> => {
+    await using client = library({ urls, token: token.secret });
+    return (await client.services.listReadable()).map(({ name }) => name);
+  };
+  const expectPrefix = async (token: { secret: string }): Promise<void> => {
+    for (const library of [connectOld, connect])
+      expect(await readable(library, token)).toEqual(["orders", "orders-db"]);
+  };
+  const old = await create();
+  await expectPrefix(old);
+  const backup = join(cluster.directory, "backup");
+  const headers = { authorization: `Bearer ${secret}` };
+  writeFileSync(backup, await (await fetch(`${urls}/api/v1/cluster/snapshot`, { headers })).bytes());
+
+  await roll(cluster, [0], PRESENT);
+  const early = await create();
+  expect(early.rules).toEqual(["service:read orders*"]);
+  await roll(cluster, [0], released.daemon);
+  await expectPrefix(early);
+
+  await roll(cluster, [0], PRESENT);
+  await root.finishUpgrade();
+  for (const token of [old, early]) await expectPrefix(token);
+  expect((await root.tokens.list()).find(({ id }) => id === old.id)!.rules).toEqual(["service:read orders*"]);
+  const exact = await create();
+  expect(await readable(connect, exact)).toEqual(["orders"]);
+  await expect(readable(connectOld, exact)).rejects.toThrow("write 'service:read orders*'");
+
+  await cluster.kill(0, "SIGTERM");
+  rmSync(cluster.dataDirectory(0), { recursive: true });
+  expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
+  await start(cluster, 0);
+  await expectPrefix(old);
+});

@@ -161,9 +161,9 @@ test("a server that cannot decrypt its CA starts with the former Secret added", 
   const secret = one.read("secret");
   await one.stop();
   rmSync(join(one.dir, "data/certificates/node.pem"));
-  writeFileSync(join(one.dir, "secret"), "another secret");
+  writeFileSync(join(one.dir, "secret"), "another long secret");
   expect((await one.start()).err).toContain("Add the Secret with which the cluster was created");
-  writeFileSync(join(one.dir, "secret"), `another secret\n${secret}`);
+  writeFileSync(join(one.dir, "secret"), `another long secret\n${secret}`);
   await expectToJoin(one, "");
 });
 

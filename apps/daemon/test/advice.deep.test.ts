@@ -10,7 +10,7 @@ afterEach(() => cluster.close());
 
 /** Starts servers with a key and a password, and returns the flag that names their backup. */
 async function bootstrap(count: number): Promise<string> {
-  cluster = await DaemonCluster.start(count, [], {}, { Secret: "a secret" });
+  cluster = await DaemonCluster.start(count, [], {}, { Secret: "a secret of this test" });
   await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { key: "precious" });
   await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [
     { name: "cache", instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "redis", pass: "hunter2" }] }] },
@@ -122,7 +122,7 @@ test("a member becomes a client node after its removal and a reset", async () =>
 
 test("node add takes a node of another cluster, and a removed node, after a reset", async () => {
   await bootstrap(1);
-  const other = await cluster.add({ Secret: "a secret", MinNode: 1, Peers: [] });
+  const other = await cluster.add({ Secret: "a secret of this test", MinNode: 1, Peers: [] });
   const add = () =>
     api(cluster.url(0), "POST", "/api/v1/batch/add-members", {
       addresses: [`127.0.0.1:${cluster.slots[other]!.ports.raft}`],
@@ -135,7 +135,7 @@ test("node add takes a node of another cluster, and a removed node, after a rese
     await expectData(other);
   };
   expect((await add()).detail).toMatch(/belongs to cluster .*`dister node reset`.*Peers/);
-  cluster.slots[other]!.config = { Secret: "a secret", MinNode: 1 };
+  cluster.slots[other]!.config = { Secret: "a secret of this test", MinNode: 1 };
   await resetAndAdd();
   await expect.poll(() => api(cluster.url(0), "DELETE", "/api/v1/members/node2")).toMatchObject({ status: 204 });
   expect((await add()).detail).toContain("stop it, run `dister node reset` there, and start it again");
@@ -150,7 +150,7 @@ test("an agent registers a corrected service file, and its copy does so after a 
   const web = async () => JSON.stringify(await api(cluster.url(0), "GET", "/api/v1/services/web"));
   mkdirSync(directory);
   write("eighty");
-  const config = { Secret: "a secret", Role: "client" as const, Agent: { directory } };
+  const config = { Secret: "a secret of this test", Role: "client" as const, Agent: { directory } };
   const agent = await cluster.add(config);
   await expect
     .poll(async () => JSON.stringify(await api(cluster.url(agent), "GET", "/api/v1/cluster/status")))

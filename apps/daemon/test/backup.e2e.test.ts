@@ -122,7 +122,7 @@ describe("a backup of three nodes", () => {
   it("is saved on a schedule, gives its keys back, and is restored beside its cluster only with --force", async () => {
     const directory = mkdtempSync(join(tmpdir(), "dister-backups-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    cluster = await DaemonCluster.start(1, ["--Secret=s3cret"]);
+    cluster = await DaemonCluster.start(1, ["--Secret=s3cret-of-this-cluster"]);
     await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { "shop/a": "1", "shop/b": "2", other: "3" });
     await api(cluster.url(0), "POST", "/api/v1/batch/set-keys?ttlMs=3600000", { "shop/leased": "4" });
     await cluster.kill(0, "SIGTERM");
@@ -137,12 +137,16 @@ describe("a backup of three nodes", () => {
       '{"key":"shop/a","value":"1"}\n{"key":"shop/b","value":"2"}\n',
     );
 
-    const restore = ["restore", from, "--SavePath=copy", "--Secret=s3cret"];
+    const restore = ["restore", from, "--SavePath=copy", "--Secret=s3cret-of-this-cluster"];
     expect(await run(...restore)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("still answers (node1 at 127.0.0.1:"),
     });
-    for (const other of [["--Secret=former"], ["--Secret=s3cret", "--Group=other", "--other-group"], []]) {
+    for (const other of [
+      ["--Secret=former"],
+      ["--Secret=s3cret-of-this-cluster", "--Group=other", "--other-group"],
+      [],
+    ]) {
       expect(await run("restore", from, "--SavePath=copy", ...other)).toMatchObject({
         code: 1,
         stderr: expect.stringContaining(
@@ -156,7 +160,7 @@ describe("a backup of three nodes", () => {
   });
 
   it("is restored to another group only with --other-group", async () => {
-    cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret"]);
+    cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret-of-this-cluster"]);
     await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { a: "1" });
     const cache = {
       name: "cache",
@@ -171,7 +175,7 @@ describe("a backup of three nodes", () => {
     expect(text).toContain('"secrets":"encrypted"');
     await cluster.kill(0, "SIGTERM");
     rmSync(cluster.dataDirectory(0), { recursive: true });
-    cluster.extraArgs = ["--Group=two", "--Secret=s3cret"];
+    cluster.extraArgs = ["--Group=two", "--Secret=s3cret-of-this-cluster"];
     const refused = await cluster.offline(0, "restore", "--from", file);
     expect(refused).toMatchObject({ code: 1 });
     expect(refused.stderr).toContain("the backup is of the group one, but the configured Group is two");

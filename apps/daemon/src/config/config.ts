@@ -120,11 +120,22 @@ export function loadConfig(options: ConfigSources): Config {
 }
 
 /** The keys that name a file or a directory, with their values. */
-function pathsOf({ SavePath, LogPath, SecretFile, ClientSecretFile, Tls, Checks, Backups, Agent }: Config) {
+function pathsOf({
+  SavePath,
+  LogPath,
+  SecretFile,
+  FormerSecretFile,
+  ClientSecretFile,
+  Tls,
+  Checks,
+  Backups,
+  Agent,
+}: Config) {
   return {
     SavePath,
     LogPath,
     SecretFile,
+    FormerSecretFile,
     ClientSecretFile,
     "Tls.cert": Tls.cert,
     "Tls.key": Tls.key,

@@ -5,7 +5,6 @@ import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { warnSecretFlags, withSecretFiles } from "./secrets.ts";
-import { warnInsecureConfig } from "./security-warnings.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "dister-secrets-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -74,9 +73,4 @@ it("a secret on the command line causes a warning without its value", () => {
   warnSecretFlags(new Map([["secret", "hunter2"]]), logger);
   warnSecretFlags(new Map([["secretfile", path]]), logger);
   expect(warnings).toEqual([{ flag: "--Secret", allowed: "SecretFile, the configuration file, or the environment" }]);
-});
-
-it("a short key in a list causes a warning", () => {
-  warnInsecureConfig({ ...CONFIG_DEFAULTS, Secret: ["a long and random text", "short"] }, logger);
-  expect(warnings).toEqual([{ key: "Secret", allowed: "at least 16 characters" }]);
 });

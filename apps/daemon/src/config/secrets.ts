@@ -13,6 +13,15 @@ export function secretList(value: Config["Secret"]): readonly string[] {
   return value === "" ? [] : [value].flat();
 }
 
+/**
+ * Returns the keys that can open a backup or the CA's key: those of `Secret`, of which the first also encrypts, and the former ones.
+ * @throws DisterError `DISTER_ERR_CONFIG` for an unreadable file.
+ */
+export function openingSecrets({ Secret, FormerSecretFile }: Config): readonly string[] {
+  const former = FormerSecretFile === "" ? [] : keysIn(textOf(FormerSecretFile, refusal("FormerSecretFile")));
+  return [...secretList(Secret), ...former];
+}
+
 /** Returns the credentials with which nodes prove to each other that they belong to the group. */
 export function peerCredentials(config: Config, tls: TlsFiles | undefined) {
   return {
@@ -43,16 +52,14 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
         message: `both ${key} and ${name} are set. Remove one of them`,
       });
     const text = textOf(path, refuse);
-    const lines = text
-      .split("\n")
-      .map((line) => line.trim())
-      .filter((line) => line !== "");
+    const lines = keysIn(text);
     if (!ConfigSchema.shape[key].safeParse(lines).success) {
       throw refuse(`${path} with ${text.length} characters`, "a file with 1 to 8 lines of at most 1024 characters");
     }
     warnIfReadable(path, name, logger);
     return [key, lines] as const;
   });
+  if (config.FormerSecretFile !== "") warnIfReadable(config.FormerSecretFile, "FormerSecretFile", logger);
   const read = { ...config, ...Object.fromEntries(secrets), Agent: withTokenFile(config.Agent, logger) };
   assertSeparate(read);
   return read;
@@ -95,6 +102,10 @@ function assertSeparate({ Role, Secret, ClientSecret }: Config): void {
       ? "both Secret and ClientSecret are set. A client node needs only one of them"
       : `${serverProblem}. A server needs both, with different values`;
   throw new DisterError("DISTER_ERR_CONFIG", { key: "ClientSecret", got, allowed }, { message });
+}
+
+function keysIn(text: string): string[] {
+  return text.split("\n").flatMap((line) => line.trim() || []);
 }
 
 function textOf(path: string, refuse: ReturnType<typeof refusal>): string {

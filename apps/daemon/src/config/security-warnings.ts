@@ -2,23 +2,20 @@ import type { Config, Logger } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
 import { pathProblem } from "@dister/types/internal/files";
 import { exposedApis } from "./listen-rules.ts";
-import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
-
-/** Secrets shorter than this cause a warning. Any host to which a node connects can try to guess its secret offline. */
-const SECRET_CHARS_MIN = 16;
+import { requiresCredentials } from "./secrets.ts";
 
 /** Warns about paths that other users can change. This is not an error, because many container volumes are writable by everyone. */
 export function warnOpenPaths(config: Config, logger: Logger): void {
-  const { SavePath, LogPath, SecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
+  const { SavePath, LogPath, SecretFile, FormerSecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
   const directories = [SavePath, LogPath, Backups.directory, Agent.directory];
-  const files = [SecretFile, ClientSecretFile, Agent.tokenFile, Tls.cert, Tls.key, Tls.ca, Checks.ca];
+  const files = [SecretFile, FormerSecretFile, ClientSecretFile, Agent.tokenFile, Tls.cert, Tls.key, Tls.ca, Checks.ca];
   for (const path of new Set([...directories, ...files].filter(Boolean))) {
     const reason = pathProblem(path, { isShared: true });
     if (reason !== undefined) logger.warn("other users can change a path of the node", { path, reason });
   }
 }
 
-/** Warns about open ports and weak secrets. Without Secret and Tls, every host that can connect can join the cluster. */
+/** Warns about open ports. Without Secret and Tls, every host that can connect can join the cluster. */
 export function warnInsecureConfig(config: Config, logger: Logger): void {
   if (!isLoopback(config.Listen) && config.Tls.cert === "") {
     const fields = { Listen: config.Listen };
@@ -27,10 +24,6 @@ export function warnInsecureConfig(config: Config, logger: Logger): void {
     } else {
       logger.warn("peer connections are not encrypted", fields);
     }
-  }
-  for (const key of SECRET_KEYS) {
-    if (secretList(config[key]).every((secret) => secret.length >= SECRET_CHARS_MIN)) continue;
-    logger.warn("secret is too short", { key, allowed: `at least ${SECRET_CHARS_MIN} characters` });
   }
   if (!config.Insecure && !config.Api.insecure) return;
   for (const key of exposedApis(config))

@@ -17,7 +17,7 @@ const first = await firstAuthority(signer);
 const second = await nextAuthority(first, signer);
 
 /** The only server of a cluster, on a clock whose timers all end at once. */
-async function leader(own: Authority, stored: Authority | undefined, Secret = ["old"]) {
+async function leader(own: Authority, stored: Authority | undefined, Secret = ["old"], former = "") {
   const directory = mkdtempSync(join(tmpdir(), "dister-renewal-"));
   const files = { cert: join(directory, "node.pem"), key: join(directory, "key.pem"), ca: join(directory, "ca.pem") };
   writeFileSync(files.key, createKey());
@@ -36,7 +36,14 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
   };
   const network = { interfaces: () => node.addresses.map((address) => ({ address, prefixLength: 8, internal: true })) };
   const logger = { ...NO_LOGGER, error: () => void node.errors++ };
-  const config = ConfigSchema.parse({ Group: "g", Secret, Tls: { ...files, issuers: ["127.0.0.1:1"] } });
+  const FormerSecretFile = join(directory, "former");
+  writeFileSync(FormerSecretFile, former);
+  const config = ConfigSchema.parse({
+    Group: "g",
+    Secret,
+    FormerSecretFile,
+    Tls: { ...files, issuers: ["127.0.0.1:1"] },
+  });
   const renewal = new CertificateRenewal(config, { name: "one", network, clock, rng: { next: () => 1 }, logger });
   await renewal.prepare();
   const read = (): X509Certificate => new X509Certificate(readFileSync(files.cert));
@@ -75,12 +82,18 @@ test("a member follows a later CA of the state", async () => {
   expect(readFileSync(node.files.ca, "utf8")).toBe(second.cert);
 });
 
-test("a new first secret encrypts the key in the state and in the copy, so that the old one can go", async () => {
-  const node = await leader(first, first, ["new", "old"]);
-  const copy = (): Authority => JSON.parse(readFileSync(authorityPath(node.files), "utf8"));
-  await until(() => copy().key !== first.key);
-  expect(withFirstSecret(copy(), ["new"])).toEqual(node.stored);
-});
+test.for([
+  [["new", "old"], ""],
+  [["new"], "# a comment\nold\n"],
+] as const)(
+  "with the secrets %j and the former ones %j, the first encrypts the key in the state and in the copy",
+  async ([secrets, former]) => {
+    const node = await leader(first, first, [...secrets], former);
+    const copy = (): Authority => JSON.parse(readFileSync(authorityPath(node.files), "utf8"));
+    await until(() => copy().key !== first.key);
+    expect(withFirstSecret(copy(), ["new"])).toEqual(node.stored);
+  },
+);
 
 test("a certificate follows a new address, and a clock that is corrected", async () => {
   const node = await leader(first, first);

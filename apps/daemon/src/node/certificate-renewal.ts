@@ -19,7 +19,7 @@ import { type Clock, type Config, DisterError, type Logger, type Rng, ROLE } fro
 import type { Authority } from "@dister/types/internal";
 import { sleep, untilTick } from "@dister/types/internal/timers";
 import { TlsCredentials } from "@dister/wire";
-import { secretList } from "../config/secrets.ts";
+import { openingSecrets } from "../config/secrets.ts";
 import { FallbackFile } from "./fallback-file.ts";
 import { type KnownServer, KnownServers } from "./known-servers.ts";
 
@@ -73,6 +73,7 @@ interface RenewalParts {
 export class CertificateRenewal {
   readonly servers: KnownServers;
   readonly #config: Config;
+  readonly #secrets: readonly string[];
   readonly #parts: RenewalParts;
   readonly #stopped = new AbortController();
   #running: Promise<void> | undefined;
@@ -86,6 +87,7 @@ export class CertificateRenewal {
 
   constructor(config: Config, parts: RenewalParts) {
     this.#config = config;
+    this.#secrets = openingSecrets(config);
     this.#parts = parts;
     this.servers = new KnownServers(config.Tls);
   }
@@ -195,7 +197,7 @@ export class CertificateRenewal {
    */
   async #store({ member }: RenewedNode, authority: Authority): Promise<void> {
     if (!member?.isLeader()) return;
-    const wanted = withFirstSecret(authority, secretList(this.#config.Secret));
+    const wanted = withFirstSecret(authority, this.#secrets);
     if (member.authority()?.key !== wanted.key) await member.setAuthority(wanted);
     this.#storedKey = wanted.key;
   }
@@ -225,9 +227,9 @@ export class CertificateRenewal {
   }
 
   async #sign(authority: Authority): Promise<void> {
-    const { Group: group, Secret } = this.#config;
+    const { Group: group } = this.#config;
     const { issueCredentials } = await import("@dister/certificates/signing");
-    const signer = { group, secrets: secretList(Secret), wallMs: this.#parts.clock.wallMs() };
+    const signer = { group, secrets: this.#secrets, wallMs: this.#parts.clock.wallMs() };
     const node = { name: this.#parts.name, client: false, hosts: this.#hosts(), publicKey: publicKeyOf(this.#key) };
     await this.#save(await issueCredentials(authority, signer, node));
   }

@@ -46,6 +46,7 @@ import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.
 import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.ts";
 import { readServiceFiles } from "../config/service-files.ts";
 import { TlsFiles } from "../config/tls-files.ts";
+import { assertStrongSecrets } from "../config/weak-secrets.ts";
 import { partLogger } from "../logging/part-logger.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
 import { agentPlace } from "../machine/agent-place.ts";
@@ -147,7 +148,9 @@ export async function openNode(config: Config, outputs: Outputs): Promise<Runnin
   const logger = rateLimitedLogger(outputs.logger, clock);
   const closers: (() => unknown)[] = [];
   try {
-    return await compose(withSecretFiles(config, logger), { ...outputs, logger }, closers);
+    const withSecrets = withSecretFiles(config, logger);
+    assertStrongSecrets(withSecrets);
+    return await compose(withSecrets, { ...outputs, logger }, closers);
   } catch (error) {
     await closeAll(closers);
     throw explainLostAddress(error, config);

@@ -14,7 +14,7 @@ import {
   type Service,
 } from "@dister/types";
 import { type BackupHead, drawHexId, NO_MEMBERSHIP, type StatusChange } from "@dister/types/internal";
-import { secretList } from "../config/secrets.ts";
+import { openingSecrets } from "../config/secrets.ts";
 import {
   allowMove,
   assertNoData,
@@ -125,7 +125,7 @@ function assertGroup({ group }: BackupHead, { config, otherGroup }: RestoreOptio
 }
 
 function assertSecret({ secrets }: BackupHead, { config, withoutPasswords = false }: RestoreOptions): void {
-  if (secrets !== "encrypted" || withoutPasswords || config.Secret !== "") return;
+  if (secrets !== "encrypted" || withoutPasswords || openingSecrets(config).length > 0) return;
   const allowed = "the Secret of the cluster at the time of the backup, or --without-passwords";
   throw new DisterError(
     "DISTER_ERR_CONFIG",
@@ -181,7 +181,7 @@ async function fillState(
 ): Promise<{ services: readonly Service[]; inState: Membership }> {
   const store = await parts.openStore(path);
   try {
-    const secrets = withoutPasswords ? [] : secretList(config.Secret);
+    const secrets = withoutPasswords ? [] : openingSecrets(config);
     await restoreBackup(parts.readFile(from), store, secrets);
     store.renumber(index);
     return { services: store.services(), inState: store.membership() ?? NO_MEMBERSHIP };

@@ -306,9 +306,14 @@ export const ConfigSchema = z.strictObject({
     })
     .prefault({}),
   Secret: secrets.describe(
-    "Key of the group, or a list of keys: the node connects with the first and accepts all; empty: none.",
+    "Key of the group, or a list of keys: the node connects with the first and accepts all; empty: none. A key has at least 16 characters.",
   ),
-  SecretFile: file.describe("File with the `Secret`, one key per line; surrounding white space is ignored."),
+  SecretFile: file.describe(
+    "File with the `Secret`, one key per line, and no comments; surrounding white space is ignored.",
+  ),
+  FormerSecretFile: file.describe(
+    "File with keys that admit no node, but still open the backups and the CA's key that were encrypted with them, one per line.",
+  ),
   ClientSecret: secrets.describe(
     "Key or list of keys for client nodes, which have it instead of `Secret`. Servers need both.",
   ),

@@ -30,7 +30,7 @@ function dister(...argv: string[]): void {
 /** Sets the flags for the next start of every node. */
 function configure({ secrets, tls = false }: Step): void {
   const fileFlag = (key: string): string => {
-    writeFileSync(join(cluster.directory, key), secrets.map((secret) => `${secret} ${key}\n`).join(""), {
+    writeFileSync(join(cluster.directory, key), secrets.map((secret) => `${secret} ${key} of this test\n`).join(""), {
       mode: 0o600,
     });
     return `--${key}File=${key}`;
@@ -102,7 +102,7 @@ it("full restarts enable a secret and TLS, and rolling restarts under load chang
 
   await roll({ secrets: ["old", "new"] });
   await roll({ secrets: ["new", "old"] });
-  await load.easeDuring(() => expectBackupKey("new Secret"));
+  await load.easeDuring(() => expectBackupKey("new Secret of this test"));
   await roll({ secrets: ["new"] });
 
   const { acknowledged, refused } = await load.stop();

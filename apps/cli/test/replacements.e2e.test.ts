@@ -130,3 +130,17 @@ test("a repeated node drain keeps the reason, unless it gives another one", asyn
   expect(await reasonAfter("")).toBe("kernel");
   expect(await reasonAfter("--reason ''")).toBeUndefined();
 });
+
+test("a token for one service cannot remove another whose name begins alike, and a command notes an unused name", async () => {
+  for (const name of ["orders", "orders-db"])
+    await client.services.register({ name, instances: [{ host: "127.0.0.1", port: 1 }] });
+  await client.kv.set("colors/sky", "blue");
+  const created = await dister("token create orders 'service:write orders' 'kv:read colors' 'kv:read unused'");
+  expect(created.err.match(/'.*' is for exactly.*/g)).toEqual([
+    "'kv:read colors' is for exactly that name, which does not exist. To cover colors/sky, write 'kv:read colors*'",
+  ]);
+  expect((await dister("role set orders 'service:read order'")).err).toContain("write 'service:read order*'");
+  const refused = await dister("service rm orders-db", created.out.trim());
+  expect(refused).toMatchObject({ code: 9, err: expect.stringContaining("write 'service:write orders*'") });
+  expect((await dister("service rm orders", created.out.trim())).code).toBe(0);
+});

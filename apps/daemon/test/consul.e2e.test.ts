@@ -209,7 +209,7 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   expect((await ignored(REGISTER, { Name: "a", Check: { TTL: "1h", Status: "passing" } })).status).toBe(200);
   const root = ((await api(cluster.url(0), "POST", "/api/v1/tokens/bootstrap", {})).data as { secret: string }).secret;
   const header = { authorization: `Bearer ${root}` };
-  const rules = ["kv:read b", "kv:write b", "service:read b", "service:write b"];
+  const rules = ["kv:read b*", "kv:write b*", "service:read b*", "service:write b*"];
   const token = (await api(cluster.url(0), "POST", "/api/v1/tokens", { name: "b", rules }, header)).data as {
     id: string;
     secret: string;
@@ -223,7 +223,7 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   expect((await ignored("GET catalog/services")).status).toBe(403);
   for (const call of [consul(0), team]) expect((await call("GET catalog/services")).json).toEqual({});
   expect((await admin("GET catalog/services")).json).toEqual({ a: [], consul: [] });
-  await api(cluster.url(0), "PUT", "/api/v1/roles/anonymous", { rules: ["service:read a"] }, header);
+  await api(cluster.url(0), "PUT", "/api/v1/roles/anonymous", { rules: ["service:read a*"] }, header);
   expect(await resolve(0, "a.service.consul")).toEqual(["127.0.0.1"]);
 
   for (const line of [`PUT session/destroy/${older}`, `PUT session/renew/${older}`, `PUT kv/b?acquire=${older}`]) {

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { STATE_VERSION } from "@dister/store/internal";
+import { Child } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { lastRelease } from "./upgrade/last-release.ts";
 import {
@@ -22,6 +23,7 @@ import {
 } from "./upgrade/rolling.ts";
 
 const released = await lastRelease();
+const DISTER = join(import.meta.dirname, "../../cli/bin/dister.js");
 const connectOld: typeof connect = createRequire(import.meta.url)(released.library).connect;
 const service = (name: string) => ({ name, instances: [{ id: "a", host: "127.0.0.1", port: 1, checks: [] }] });
 
@@ -108,4 +110,20 @@ test("a rule of 0.6.0 stays a prefix in its data directory and its backup, and a
   expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
   await start(cluster, 0);
   await expectPrefix(old);
+});
+
+test("kv put works with 0.6.0 and before the finish, and keeps a lease afterward", async () => {
+  const cluster = await bootstrap(1, released.daemon);
+  await using client = connect({ urls: cluster.url(0) });
+  const keepsLease = async (): Promise<boolean> => {
+    await client.kv.set("key", "old", { ttlMs: 600_000 });
+    const put = [process.execPath, DISTER, "kv", "put", "key", "new", "--api", cluster.url(0)];
+    expect(await new Child(put).ended).toMatchObject({ code: 0 });
+    return (await client.kv.record("key"))!.lease !== undefined;
+  };
+  expect(await keepsLease()).toBe(false);
+  await roll(cluster, [0], PRESENT);
+  expect(await keepsLease()).toBe(false);
+  await client.finishUpgrade();
+  expect(await keepsLease()).toBe(true);
 });

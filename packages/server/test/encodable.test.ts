@@ -1,5 +1,4 @@
 import { decodeCommand, encodeCommand } from "@dister/store";
-import { STATE_VERSION } from "@dister/store/internal";
 import { sampleOf, sampleSize } from "@dister/testing/internal";
 import { type Command, isDisterError, LIMITS } from "@dister/types";
 import { type OperationName, ROUTES } from "@dister/types/internal";
@@ -172,7 +171,7 @@ const parts = {
   clock: systemClock,
   rng: systemRng,
   state,
-  stateVersion: () => STATE_VERSION,
+  hasStateVersion: async () => true,
   writes,
   reads: { onServiceChanged: () => undefined },
 } as never;

@@ -5,6 +5,7 @@ export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
+export { KEEPING_VERSION } from "./keys/kept-attributes.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";

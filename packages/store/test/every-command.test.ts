@@ -36,6 +36,7 @@ const putOptions = {
   flags: mostly(["0", "18446744073709551615"], ["", "01", "-1", "1".repeat(21)]),
   lockIndex: number,
   autoPurge: fc.constant(true),
+  keeps: fc.constant(true),
   message: text,
   lease: number,
 };

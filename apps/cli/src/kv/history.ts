@@ -56,12 +56,13 @@ export async function showDifference(
   return { data: { from: shown(old), to: current && shown(current) }, text: text || "no difference" };
 }
 
-/** Writes an earlier value again, unless the key has changed in the meantime. */
+/** Writes an earlier value again, with the present lease, unless the key has changed in the meantime. */
 export async function rollBack(client: Client, { key, index, ...write }: Version & SetOptions): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const { value, flags, modifyIndex } = versionAt(versions, key, index);
   const { message = `rollback to index ${modifyIndex}` } = write;
-  const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
+  const condition =
+    current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex, lease: current.lease };
   return done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
 }
 

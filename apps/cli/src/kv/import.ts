@@ -177,7 +177,14 @@ function batchesOf({ changes, unchanged }: Plan, { message }: Pick<ImportOptions
     const condition = { key, modifyIndex: before?.modifyIndex ?? 0 };
     const flags = after?.flags ?? before?.flags ?? "0";
     const operation: Operation = after
-      ? { op: "put", key, value: after.value, message, ...(flags !== "0" && { flags }) }
+      ? {
+          op: "put",
+          key,
+          value: after.value,
+          message,
+          ...(flags !== "0" && { flags }),
+          ...(before?.lease && { lease: before.lease }),
+        }
       : { op: "delete", key };
     const bytes = Buffer.byteLength(JSON.stringify([condition, "value" in operation ? encoded(operation) : operation]));
     if (bytes > CHANGE_BYTES_MAX)

@@ -1,5 +1,5 @@
 import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
-import { DisterError } from "@dister/types";
+import { DisterError, isDisterError } from "@dister/types";
 import type { Connection } from "../session/connection.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
@@ -34,9 +34,14 @@ export async function writeRawValue(client: Client, key: string, { stdout }: Pic
   return EXIT.done;
 }
 
-/** After a write with a condition on the key, the text has the number that the next condition takes. */
+/** Changes only the value. After a write with a condition on the key, the text has the number that the next condition takes. */
 export async function setValue(client: Client, { key, value, ...options }: Pair & SetOptions): Promise<Reply> {
-  const data = await client.kv.set(key, value, options);
+  const data = await client.kv.set(key, value, { ...options, keep: true }).catch((error: unknown) => {
+    // A node of 0.6.0 does not know the option, and has written nothing.
+    if (isDisterError(error, "DISTER_ERR_INVALID") && error.details["got"] === "keep")
+      return client.kv.set(key, value, options);
+    throw error;
+  });
   const isConditional = options.ifAbsent === true || options.ifModifyIndex !== undefined;
   return isConditional ? { data, text: `ok, modifyIndex ${data.modifyIndex}` } : done(data);
 }

@@ -35,7 +35,7 @@ export const SAMPLES: {
     },
   ],
   roleSet: [
-    { role: { name: "anonymous", rules: ["kv:read", "kv:write"] } },
+    { role: { name: "anonymous", rules: ["kv:read", "kv:write", "service:read=web"] } },
     { role: { name: "gone", rules: ["observe"], quota: { leases: 5 } } },
   ],
   tokenAdd: [
@@ -60,6 +60,7 @@ export const SAMPLES: {
       compare: [{ field: "value", name: "counter", is: "=", to: "-3" }],
       then: [
         { type: "put", key: "bytes", value: "/wA=", encoding: "base64", flags: "7", lease: LEASE, message: "why" },
+        { type: "put", key: "bytes", value: "/wE=", encoding: "base64", keeps: true },
         { type: "lock", name: "job", lease: LEASE, value: "holder", delayMs: 0, waits: false },
         { type: "get", key: "greeting" },
       ],

@@ -75,7 +75,7 @@ export interface Conditions extends WriteOptions {
 export interface SetOptions extends Conditions {
   /** Write only if the keys do not exist. */
   readonly ifAbsent?: boolean;
-  /** Id of a lease that deletes the keys when it ends. Without one, the keys are permanent. */
+  /** Id of a lease that deletes the keys when it ends. Without one or `keep`, the keys are permanent. */
   readonly lease?: number | undefined;
   /**
    * Attaches the keys to a new lease of this many milliseconds. The result contains its id as `lease`, and the caller must renew
@@ -84,6 +84,8 @@ export interface SetOptions extends Conditions {
   readonly ttlMs?: number;
   /** A number from 0 to 2^64 - 1 in decimal, which is stored with the values. */
   readonly flags?: string | undefined;
+  /** Each key keeps its lease and its flags, unless this write names new ones. It has no effect before `dister upgrade finish` from 0.6.0. */
+  readonly keep?: boolean;
   /** Why the values are written, at most `LIMITS.keyMessageBytesMax` bytes. It is stored with this version only. */
   readonly message?: string | undefined;
 }
@@ -146,7 +148,7 @@ const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS] as const;
 const PAGE_OPTIONS = ["limit", "after", "separator", "contains", ...READ_OPTIONS] as const;
 const CONDITIONS = ["ifModifyIndex", "fence"] as const;
 const DELETE_OPTIONS = [...CONDITIONS, ...WRITE_OPTIONS] as const;
-const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS] as const;
+const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "keep", "message", ...DELETE_OPTIONS] as const;
 
 export class Kv implements KvClient {
   readonly #caller: Caller;
@@ -223,7 +225,7 @@ export class Kv implements KvClient {
     const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
     assertConditions(options, CONDITIONS);
-    const { ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, message } = options;
+    const { ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, keep, message } = options;
     const query = {
       ifModifyIndex,
       fence,
@@ -232,6 +234,7 @@ export class Kv implements KvClient {
       ttlMs,
       encoding,
       flags,
+      keep: keep || undefined,
       message,
     };
     return await this.#caller.call("kv.setMany", { query, body }, options, SET_OPTIONS);

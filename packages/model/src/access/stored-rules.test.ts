@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { namesOf, prefixesOf } from "./rules.ts";
 import { storedRule, writtenRules } from "./stored-rules.ts";
 
-const readBack = (rule: Rule, version: number): Rule => writtenRules({ rules: [storedRule(rule, version)] })[0]!;
+const readBack = (rule: Rule, version: number): Rule => writtenRules({ rules: [storedRule(rule, version > 5)] })[0]!;
 
 test.for([
   ["service:write orders", "service:write=orders", "service:write orders"],
@@ -18,7 +18,7 @@ test.for([
   ["run shop", "run shop", "run shop"],
   ["admin", "admin", "admin"],
 ] as const)("the rule %s is stored as %s, and shown as %s", ([rule, stored, shown]) => {
-  expect([storedRule(rule, 6), readBack(rule, 6)]).toEqual([stored, shown]);
+  expect([storedRule(rule, true), readBack(rule, 6)]).toEqual([stored, shown]);
 });
 
 test("the token of a node has exact names as it is stored", () => {
@@ -34,7 +34,7 @@ test("a name that state version 5 has stored is a prefix, and is stored unchange
   const property = fc.property(right, name, (one, prefix) => {
     const rules = writtenRules({ rules: [`${one} ${prefix}`] });
     expect([prefixesOf(rules, one), namesOf(rules, one)]).toEqual([[prefix], []]);
-    for (const version of [5, 6]) expect(storedRule(rules[0]!, version)).toBe(`${one} ${prefix}`);
+    for (const version of [5, 6]) expect(storedRule(rules[0]!, version > 5)).toBe(`${one} ${prefix}`);
   });
   await fc.assert(property);
 });

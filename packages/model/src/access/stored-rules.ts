@@ -9,9 +9,9 @@ export const EXACT_NAMES_VERSION = 6;
 
 const STORED_EXACT = /^([\w:]+)=/;
 
-/** Returns a rule as a cluster at this state version stores it. */
-export function storedRule(rule: Rule, stateVersion: number): StoredRule {
-  if (isExact(rule) && stateVersion >= EXACT_NAMES_VERSION) return rule.replace(" ", "=") as StoredRule;
+/** Returns a rule as a cluster stores it, which either has reached {@link EXACT_NAMES_VERSION} or not. */
+export function storedRule(rule: Rule, hasExactNames: boolean): StoredRule {
+  if (isExact(rule) && hasExactNames) return rule.replace(" ", "=") as StoredRule;
   return withoutStar(rule);
 }
 

@@ -1,6 +1,5 @@
 import { logIdIndex } from "@dister/types";
 import type { MemberEvent } from "@dister/types/internal";
-import { stateVersionOf } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -41,6 +40,7 @@ import { PropagationTracker } from "../features/watches/propagation.ts";
 import { Subscribers } from "../features/watches/subscribers.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Reads } from "../gateway/reads.ts";
+import { stateVersionCheck } from "../gateway/state-version.ts";
 import type { Metrics } from "../metrics/metrics.ts";
 import { CLIENT_HOLD_MS } from "../peers/client-messages.ts";
 import type { PeerHandlers } from "../peers/peer-calls.ts";
@@ -79,7 +79,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
-  const stateVersion = () => stateVersionOf(member.current?.raft.membership);
   const members = () => member.current?.raft.membership.members ?? [];
   const locate = loopbackLocator(self.id, members, options.checks?.loopbackNames);
   const writes = new Writes({ member, state, reads, locate });
@@ -101,20 +100,21 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     isRestarted: log.lastIndex() > 0,
   });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
+  const hasStateVersion = stateVersionCheck(() => member.current?.raft.membership, reads);
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const { requiresTokens } = options.api;
   const { group } = identity.current;
   const serviceReads = memberServiceReads(state, reads);
   const handlers: Handlers = {
-    ...keyHandlers({ state, reads, writes, watches }),
+    ...keyHandlers({ state, reads, writes, watches, hasStateVersion }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, writes, claims, member, peers, clock }),
     ...serviceHandlers({ state, reads: serviceReads, writes, watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
-    ...tokenHandlers({ members, stateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
+    ...tokenHandlers({ members, hasStateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads, writes }),

@@ -6,7 +6,7 @@ import { type Fields, optional, struct } from "../codec/composite.ts";
 import { KEY, NAME } from "../core/fields.ts";
 
 /** The optional fields of a key that the writer chooses, and that can be carried over when the key is written again. */
-export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value" | "message">;
+export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value" | "message" | "keeps">;
 
 /** All optional fields of a key. */
 export type KeyAttributes = Pick<KvRecord, keyof GivenAttributes | "owner" | "author" | "message">;

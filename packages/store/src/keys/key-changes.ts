@@ -1,7 +1,9 @@
 import type { KvRecord, LogId } from "@dister/types";
+import type { PutOperation } from "@dister/types/internal";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";
+import { withKeptAttributes } from "./kept-attributes.ts";
 import type { GivenAttributes } from "./key-attributes.ts";
 import { keyBytes } from "./key-block.ts";
 import type { KeyTable } from "./key-table.ts";
@@ -23,19 +25,20 @@ export interface KeysState extends LedgerState {
 type Context = ApplyContext<KeysState>;
 
 /**
- * Writes a key with exactly the given attributes. The caller becomes the key's author. An existing owner is kept; a key without
+ * Writes a key with the given attributes, and those that it keeps. The caller becomes the key's author. An existing owner is kept; a key without
  * an owner, such as one written before the cluster had tokens, gets the caller as its owner.
  * @param message - passed separately from the attributes, so that writing an existing record again does not keep its old message.
  */
 export function putKey(
   context: Context,
-  given: GivenAttributes & Pick<KvRecord, "key" | "value">,
+  given: GivenAttributes & Pick<PutOperation, "key" | "value" | "keeps">,
   message?: string,
 ): void {
-  const { key, value, lease, encoding, flags = "0", lockIndex, autoPurge } = given;
   const { state, caller } = context;
   const { index: modifyIndex } = state.applied;
-  const previous = state.keys.get(key);
+  const previous = state.keys.get(given.key);
+  const attributes = withKeptAttributes(given, previous, state.membership);
+  const { key, value, lease, encoding, flags = "0", lockIndex, autoPurge } = attributes;
   const { createIndex = modifyIndex, version = 0, owner = caller } = previous ?? {};
   const record: Writable<KvRecord> = { key, value, createIndex, modifyIndex, version: version + 1 };
   if (lease) record.lease = lease;
@@ -55,8 +58,9 @@ export function putKey(
   if (previous?.autoPurge && !autoPurge) purgeKey(context, key);
 }
 
-/** The fields of a key record that determine its owner's memory usage and the lease to which it belongs. */
-export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner" | "message">;
+/** The fields of a key record that determine its owner's memory usage, and the lease to which it belongs or by which it is held. */
+export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner" | "message"> &
+  Pick<PutOperation, "lockIndex">;
 
 /**
  * Adds to `demand` how the memory usage of a key's owner would change if the record `next` replaced `previous`. `previous` is

@@ -5,6 +5,7 @@ import { assertObject, choice, constant, convert, flag, refine, text, uint, wron
 import { list, optional, struct, union, type Variant } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
+import { KEEPING_VERSION } from "../keys/kept-attributes.ts";
 import { checkValueSize, GIVEN_ATTRIBUTES, MESSAGE, VALUE } from "../keys/key-attributes.ts";
 import type { LeasesState } from "../leases/lease-changes.ts";
 import { CLAIM_OPTIONS } from "../leases/table.ts";
@@ -51,6 +52,7 @@ const PUT = struct<Variant<TxnOperation, "put">>({
   ...GIVEN_ATTRIBUTES,
   message: optional(MESSAGE),
   autoPurge: optional(constant(true)),
+  keeps: optional(constant(true)),
 });
 
 const OPERATIONS = list(
@@ -73,6 +75,8 @@ const TTL = refine(uint(LIMITS.leaseTtlMsMax), (ttlMs) => {
 export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
   txn: {
     tag: 9,
+    since: (command) =>
+      [...command.then, ...command.else].some((operation) => "keeps" in operation) ? KEEPING_VERSION : 1,
     codec: struct({
       // A conditional write needs up to two comparisons for each key, and one for its fencing token.
       compare: list(COMPARISON, 2 * LIMITS.keysPerWriteMax + 1),

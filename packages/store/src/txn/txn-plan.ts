@@ -2,6 +2,7 @@ import { type LeaseId, LIMITS } from "@dister/types";
 import { type LockOperation, NEW_LEASE, type TxnOperation } from "@dister/types/internal";
 import { type ApplyContext, busy, Rejection } from "../core/command.ts";
 import { Demand, textBytes } from "../core/ledger.ts";
+import { withKeptAttributes } from "../keys/kept-attributes.ts";
 import { demandKey, type PlannedKey } from "../keys/key-changes.ts";
 import { countLease, type LeasesState } from "../leases/lease-changes.ts";
 import { countClaim } from "../leases/locks.ts";
@@ -51,7 +52,8 @@ export class TxnPlan {
     if (operation.type === "put") {
       const previous = this.#key(operation.key);
       const owner = previous?.owner ?? this.#context.caller;
-      this.#replace(operation.key, previous, owner === undefined ? operation : { ...operation, owner });
+      const next = withKeptAttributes(operation, previous, this.#context.state.membership);
+      this.#replace(operation.key, previous, owner === undefined ? next : { ...next, owner });
     } else if (operation.type === "delete") this.#replace(operation.key, this.#key(operation.key), undefined);
     else if (operation.type === "deletePrefix") this.#deletePrefix(operation.prefix);
     else if (operation.type === "get") this.#read(operation.key);

@@ -59,7 +59,9 @@ export interface PutOperation {
   readonly lockIndex?: KvRecord["lockIndex"];
   readonly message?: string;
   readonly autoPurge?: KvRecord["autoPurge"];
-  /** Lease that deletes the key when it ends; without one, the key is permanent, even if it had a lease before. */
+  /** The key keeps its lease and its flags, unless the operation has its own. From state version 6. */
+  readonly keeps?: true;
+  /** Lease that deletes the key when it ends; without one, the key is permanent, unless it `keeps` its lease, or is a held lock. */
   readonly lease?: LeaseId;
 }
 

@@ -192,6 +192,9 @@ export const KvWriteQuerySchema = KvConditionsSchema.extend({
   lease: integerText(1).optional().describe("Lease that deletes the keys when it ends."),
   encoding: z.literal("base64").optional().describe("The values are bytes in base64."),
   flags: FlagsSchema.optional(),
+  keep: booleanText.describe(
+    "Each key keeps its lease and its flags, unless the write names new ones. From state version 6.",
+  ),
   message: MessageSchema.optional(),
 });
 export type KvWriteQuery = z.output<typeof KvWriteQuerySchema>;

@@ -193,10 +193,20 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await gone("No problems");
   });
 
+  test("shows a token with exact names its key, its lock, and its service", async () => {
+    const rules = ["kv:read shop/currency", "kv:read shop/scheduler", "service:read storefront"] as const;
+    await open(shop.url(0), "#/services", (await shop.client.tokens.create({ name: "exact", rules })).secret);
+    await see("1 service");
+    await follow("Keys");
+    await follow("shop/currency");
+    await follow("Locks");
+    await see("shop/scheduler");
+  });
+
   test("shows a limited token its prefixes without a refused call, until it is revoked", async () => {
     const { id, secret } = await shop.client.tokens.create({
       name: "team",
-      rules: ["kv:read shop/", "service:read s"],
+      rules: ["kv:read shop/", "service:read s*"],
     });
     await open(shop.url(0), "#/services", secret);
     await see("2 services");

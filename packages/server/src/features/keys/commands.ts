@@ -8,11 +8,20 @@ import type { KvConditions, KvWriteQuery } from "@dister/types/internal/schemas"
  */
 export function setCommand(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
   if (Object.keys(query).length === 0) return { type: "kvSet", pairs };
-  const { ttlMs, lease = ttlMs === undefined ? undefined : NEW_LEASE, encoding, flags, message, ...conditions } = query;
+  const {
+    ttlMs,
+    lease = ttlMs === undefined ? undefined : NEW_LEASE,
+    encoding,
+    flags,
+    keep,
+    message,
+    ...conditions
+  } = query;
   const attributes = {
     ...(lease === undefined ? {} : { lease }),
     ...(encoding && { encoding }),
     ...(flags && { flags }),
+    ...(keep && { keeps: true as const }),
     ...(message && { message }),
   };
   const then = [...new Map(pairs)].map(([key, value]) => ({ type: "put", key, value, ...attributes }) as const);

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { folderOf, type KvPageQuery } from "@dister/model/keys";
+import { KEEPING_VERSION } from "@dister/store/internal";
 import {
   type Command,
   type CommandOutcome,
@@ -21,11 +22,13 @@ import {
 } from "@dister/types/internal";
 import type { WaitingRead } from "@dister/types/internal/api";
 import { asBuffer } from "@dister/types/internal/platform";
+import type { KvWriteQuery } from "@dister/types/internal/schemas";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
 import { Shared, WeakValues } from "../../dispatch/shared.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import type { HasStateVersion } from "../../gateway/state-version.ts";
 import { type KvPage, readPage } from "../watches/key-page.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { deleteCommand, setCommand } from "./commands.ts";
@@ -35,6 +38,7 @@ interface KeyParts {
   readonly reads: Reads;
   readonly writes: Writes;
   readonly watches: Pick<MemberWatches, "beforeRead">;
+  readonly hasStateVersion: HasStateVersion;
 }
 
 interface ReadQuery extends WaitingRead {
@@ -44,7 +48,13 @@ interface ReadQuery extends WaitingRead {
 
 type KeyQuery = ReadQuery & { readonly key: string };
 
-export function keyHandlers({ state, reads, writes, watches }: KeyParts): Handlers<"kv" | "counter" | "txn"> {
+export function keyHandlers({
+  state,
+  reads,
+  writes,
+  watches,
+  hasStateVersion,
+}: KeyParts): Handlers<"kv" | "counter" | "txn"> {
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
@@ -83,8 +93,9 @@ export function keyHandlers({ state, reads, writes, watches }: KeyParts): Handle
     if (failed !== undefined) throw conflictOf((command as TxnCommand).compare[failed]!, state);
     return "ttlMs" in command ? { logId, changed, lease: logId } : { logId, changed };
   };
-  const set = async (command: Command, call: Call) => {
-    const written = await writeOrConflict(command, call);
+  const set = async (pairs: readonly (readonly [string, string])[], query: KvWriteQuery, call: Call) => {
+    const isTooEarly = query.keep && !(await hasStateVersion(KEEPING_VERSION));
+    const written = await writeOrConflict(setCommand(pairs, isTooEarly ? { ...query, keep: false } : query), call);
     return Object.assign(written, { modifyIndex: logIdIndex(written.logId) });
   };
 
@@ -109,14 +120,14 @@ export function keyHandlers({ state, reads, writes, watches }: KeyParts): Handle
       const result = await readKeys(page, query, call);
       return shared(viewPage(result, page), query, () => [page, ...pageVersion(result)]);
     },
-    "kv.setMany": ({ query, body }, call) => set(setCommand(body, query), call),
+    "kv.setMany": ({ query, body }, call) => set(body, query, call),
     "kv.deleteMany": ({ query, body }, call) => writeOrConflict(deleteCommand(body, query), call),
     "kv.purge": ({ body: keys }, call) => writeOrConflict({ type: "kvPurge", keys }, call),
 
     "kv.set": ({ query: { key, ...query }, body }, call) => {
       const bytes = asBuffer(body);
-      if (isUtf8(bytes) && !bytes.includes(0)) return set(setCommand([[key, bytes.toString()]], query), call);
-      return set(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
+      if (isUtf8(bytes) && !bytes.includes(0)) return set([[key, bytes.toString()]], query, call);
+      return set([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }, call);
     },
     "kv.delete": ({ query: { key, ...query } }, call) => writeOrConflict(deleteCommand([key], query), call),
 

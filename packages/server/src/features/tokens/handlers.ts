@@ -27,11 +27,11 @@ import type { RequestAuth } from "../../dispatch/request-auth.ts";
 import { newToken, ROOT_TOKEN, serverRootIds, serverRootName } from "../../dispatch/token-secret.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import type { HasStateVersion } from "../../gateway/state-version.ts";
 
 interface TokenParts {
   readonly members: () => readonly Member[];
-  /** The active state version. */
-  readonly stateVersion: () => number;
+  readonly hasStateVersion: HasStateVersion;
   readonly state: Pick<StateReader, "access" | "usage">;
   readonly reads: Reads;
   readonly writes: Writes;
@@ -43,7 +43,7 @@ interface TokenParts {
 
 export function tokenHandlers({
   members,
-  stateVersion,
+  hasStateVersion,
   state,
   reads,
   writes,
@@ -57,9 +57,8 @@ export function tokenHandlers({
     return state.access();
   };
   const storedRules = async (rules: readonly Rule[]): Promise<StoredRule[]> => {
-    // A member that has not yet heard of the raise would store an exact name as a prefix.
-    if (stateVersion() < EXACT_NAMES_VERSION && rules.some(isExact)) await reads.ready("linearizable");
-    return rules.map((rule) => storedRule(rule, stateVersion()));
+    const hasExactNames = rules.some(isExact) && (await hasStateVersion(EXACT_NAMES_VERSION));
+    return rules.map((rule) => storedRule(rule, hasExactNames));
   };
 
   return {

@@ -36,8 +36,8 @@ describe("kv put", () => {
     expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-modify-index", "0", "--fence", "l:7")).toBe(0);
     expect(await dister("kv", "put", "a", "@@home", "--if-absent")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/api/v1/batch/set-keys?ifModifyIndex=0&fence=l%3A7&ttlMs=5000", { a: "1" }],
-      ["POST", "/api/v1/batch/set-keys?ifAbsent=true", { a: "@home" }],
+      ["POST", "/api/v1/batch/set-keys?ifModifyIndex=0&fence=l%3A7&ttlMs=5000&keep=true", { a: "1" }],
+      ["POST", "/api/v1/batch/set-keys?ifAbsent=true&keep=true", { a: "@home" }],
     ]);
   });
 
@@ -58,9 +58,9 @@ describe("kv put", () => {
     io.stdin = input("grün\n");
     expect(await dister("kv", "put", "a", "-")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/api/v1/batch/set-keys?encoding=base64", { a: "/wAK" }],
-      ["POST", "/api/v1/batch/set-keys?encoding=base64", { a: "YQBi" }],
-      ["POST", "/api/v1/batch/set-keys", { a: "grün\n" }],
+      ["POST", "/api/v1/batch/set-keys?encoding=base64&keep=true", { a: "/wAK" }],
+      ["POST", "/api/v1/batch/set-keys?encoding=base64&keep=true", { a: "YQBi" }],
+      ["POST", "/api/v1/batch/set-keys?keep=true", { a: "grün\n" }],
     ]);
   });
 

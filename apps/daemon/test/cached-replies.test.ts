@@ -14,7 +14,11 @@ const CONSUL_PATHS = [
   ]),
   ...["health/checks/SHOP?", "health/state/any?", "catalog/services?", "catalog/nodes?", "catalog/node/m1?"],
 ];
-const RULES: Rule[][] = [["service:read shop"], ["service:read blog"], ["service:read shop", "service:read consul."]];
+const RULES: Rule[][] = [
+  ["service:read shop*"],
+  ["service:read blog*"],
+  ["service:read shop*", "service:read consul."],
+];
 
 function change(rng: SeededRng, root: Caller): Promise<unknown> {
   const pick = <T>(...choices: T[]): T => choices[Math.floor(rng.next() * choices.length)]!;

@@ -22,6 +22,7 @@ describe("the configuration", () => {
       Api: { host: "127.0.0.1", loopback: false, hosts: [], origins: [], insecure: false },
       Secret: "",
       SecretFile: "",
+      FormerSecretFile: "",
       ClientSecret: "",
       ClientSecretFile: "",
       Insecure: false,

@@ -35,7 +35,9 @@ const INSTANCES = {
 async function start(Role: "server" | "client", Peers: string[]): Promise<void> {
   const [port, consulPort] = (await reservePorts(2)) as [number, number];
   const place = { SavePath: join(directory, Role), Ports: { raft: 0, repl: 0, api: 0 }, Name: Role };
-  const node = await createNode({ ...place, Role, Peers, Dns: { port }, Consul: { port: consulPort } });
+  // Only then does a node serve a request without a token that has come through a proxy.
+  const Api = { insecure: true };
+  const node = await createNode({ ...place, Api, Role, Peers, Dns: { port }, Consul: { port: consulPort } });
   const resolver = new Resolver();
   resolver.setServers([`127.0.0.1:${port}`]);
   const client = connect({ urls: [node.url], token: "", onError: () => undefined });

@@ -105,9 +105,9 @@ export class ConsulApi implements HttpAdapter {
       const { route, handler, name, query } = this.#match(request);
       const secret = secretOf(request, query);
       access = backend.open({ ...request.caller, secret }, route);
-      // A caller on another machine always needs a token for a list.
-      const isOpen =
-        OPEN.test(route) || (LISTS.test(route) && secret === undefined && request.caller.channel !== "tls");
+      // A caller on another machine, or behind a proxy, always needs a token for a list.
+      const needsToken = request.caller.channel === "tls" || request.caller.channel === "proxy";
+      const isOpen = OPEN.test(route) || (LISTS.test(route) && secret === undefined && !needsToken);
       await request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), effectOf(route));
       this.#assertSupported(query);
       assertPathName(route, name);

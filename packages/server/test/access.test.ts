@@ -252,3 +252,20 @@ it("parameters of a related operation do not widen a read by name", async () => 
   }
   socket.close();
 });
+
+it("a request through a proxy is never anonymous, at a member or at a client node", async () => {
+  await asRoot("PUT", "/api/v1/roles/anonymous", { rules: ["service:read"] });
+  onTestFinished(async () => void (await asRoot("DELETE", "/api/v1/roles/anonymous")));
+  const token = await tokenWith(["service:read"]);
+  for (const node of [cluster.leader!, client]) {
+    for (const path of ["/api/v1/services", "/service"]) {
+      const statusWith = async (headers: Record<string, string>) =>
+        (await request(node, "GET", path, undefined, headers)).status;
+      expect(await statusWith({})).toBe(200);
+      for (const name of ["x-forwarded-for", "forwarded", "x-real-ip", "via"]) {
+        expect(await statusWith({ [name]: "a" })).toBe(401);
+        expect(await statusWith({ [name]: "a", ...bearer(token) })).toBe(200);
+      }
+    }
+  }
+});

@@ -117,11 +117,12 @@ export class RequestAuth {
         needsTls: true,
       });
     }
-    if (channel === "tls" && secret === undefined && !insecure) {
+    if ((channel === "tls" || channel === "proxy") && secret === undefined && !insecure) {
+      const requests = channel === "tls" ? "requests from other machines" : "requests through a proxy";
       throw new DisterError(
         "DISTER_ERR_TOKEN",
         { got: "none from another machine", isAnonymous: true },
-        { message: "requests from other machines need a token. Send it in the header Authorization: Bearer" },
+        { message: `${requests} need a token. Send it in the header Authorization: Bearer` },
       );
     }
     try {

@@ -2,6 +2,7 @@ import { fstatSync, writeFileSync, writeSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { isSea } from "node:sea";
 import { keepDebuggerClosed } from "@dister/daemon/internal";
+import { restrictOutput } from "@dister/types/internal/files";
 import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
 import { run } from "./run.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";
@@ -40,6 +41,7 @@ const io: Io = {
   stdout: isFile(1) ? { write: writeToFile } : process.stdout,
   stdoutLog: isFile(1) ? logFile((bytes) => writeSync(1, bytes), warnOfLostLines) : process.stdout,
   outputLost: outputLost.signal,
+  restrictOutput,
   stderr: isFile(2) ? logFile((bytes) => writeSync(2, bytes)) : process.stderr,
   // A getter, because opening standard input has side effects, such as draining a pipe.
   get stdin() {

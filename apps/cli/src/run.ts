@@ -20,6 +20,12 @@ const WATCH_TIMEOUT_MS = 3_000;
 /** The commands that change the machine on which they run. */
 const OF_THIS_MACHINE = ["run", "init", "join", "leave", "up"];
 
+/** The commands that print tokens, private keys, variables, or all values. */
+const PRINTING_SECRETS = [
+  ...["token bootstrap", "token create", "token reset", "init", "invite"],
+  ...["keypair export", "env get", "kv export", "snapshot keys"],
+];
+
 /** Options of {@link run}. */
 export interface RunOptions {
   /** Path of the `disterd` script for `dister up` and the commands on stopped nodes; default: that of this package. */
@@ -110,6 +116,8 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
         "this command acts on the machine on which it runs, so it cannot use --ssh. Log in, and run it there",
       );
     await assertPlatform({ name, options: command.opts(), hosts: () => reach.hosts() });
+    const isBackup = name === "snapshot save" && command.args[0] === "-";
+    if (PRINTING_SECRETS.includes(name) || isBackup) io.restrictOutput?.();
   });
 
   const words = withLiteralValue(program, argv);

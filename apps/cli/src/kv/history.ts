@@ -53,7 +53,7 @@ export async function showDifference(
   const old = versionAt(versions, key, index);
   const text = coloredDifference(shownDifference({ key, showValues }, old.value, current?.value), io.stdout, io.env);
   const shown = (record: KvRecord) => shownRecord(record, { showValues }, [old, current ?? old]);
-  return { data: { from: shown(old), to: current && shown(current) }, text: text || "no difference" };
+  return { data: { from: shown(old), to: current && shown(current) }, text: text || "no difference", isColored: true };
 }
 
 /** Writes an earlier value again, with the present lease, unless the key has changed in the meantime. */

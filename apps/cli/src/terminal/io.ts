@@ -11,6 +11,8 @@ export interface Io {
   readonly stdoutLog?: Output;
   /** Aborts when standard output fails, so that a command that only prints can end. */
   readonly outputLost?: AbortSignal;
+  /** Lets only the owner read standard output, if that is a file. Default: nothing happens. */
+  restrictOutput?(): void;
   /** Receives errors and notes. */
   readonly stderr: Output;
   /** Standard input, which is read only if a command needs it. */

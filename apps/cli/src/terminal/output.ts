@@ -14,6 +14,8 @@ export interface Reply {
   readonly text: string;
   /** True if the text has states of members or instances, which a terminal shows in color. */
   readonly hasStates?: boolean;
+  /** True if the text has its colors already, and the control characters of values are escaped in it. */
+  readonly isColored?: boolean;
   /** Metadata of the reply, such as the age of the data. */
   readonly metadata?: ReplyMetadata;
   /** An extra line for standard error, for remarks that must not be mixed into the result on standard output. */
@@ -54,7 +56,9 @@ export function showReply(io: Io, json: boolean, reply: Reply): void {
     data: reply.data,
     ...reply.metadata,
   };
-  const text = reply.hasStates ? colored(reply.text, io.stdout, io.env) : reply.text;
+  // The text can contain a stored value. Only a pipe or a file gets that value as it is.
+  const plain = io.stdout.isTTY && !reply.isColored ? reply.text.replace(/[^\t\n]+/g, printable) : reply.text;
+  const text = reply.hasStates ? colored(plain, io.stdout, io.env) : plain;
   io.stdout.write(json ? `${printable(JSON.stringify(document))}\n` : `${text}\n`);
   if (!json && reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
 }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { inspectBackup } from "@dister/store/internal";
 import { type Config, DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
+import { restrictOutput } from "@dister/types/internal/files";
 import type { CommandLine, OfflineCommand } from "../config/command-line.ts";
 import { assertNoDash, loadConfig } from "../config/config.ts";
 import { withSecretFiles } from "../config/secrets.ts";
@@ -45,6 +46,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     terminal.reply({ file, bytes, sha256, ...head }, backupLines(file, { head, bytes, sha256 }));
   },
   async keys(line, terminal) {
+    restrictOutput();
     let isEmpty = true;
     for await (const text of backupKeys(offlineParts(), backupOf(line), line.options.get("prefix") ?? "")) {
       isEmpty = false;
@@ -97,6 +99,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     terminal.reply(done, resetDoneLines(done));
   }),
   "token-reset": onNode(async (_line, terminal, config) => {
+    restrictOutput();
     const token = resetToken(offlineParts(), config.SavePath);
     terminal.print([`created token ${token.id}; it becomes valid once this node runs again and has a leader`]);
     terminal.reply(token, [token.secret]);

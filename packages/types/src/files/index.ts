@@ -4,4 +4,5 @@ export { diskError } from "./disk-error.ts";
 export { onDisk } from "./on-disk.ts";
 export { assertPrivatePath, isReadableByAll, type PathTrust, pathProblem, readPrivateFile } from "./private-path.ts";
 export { replaceFile } from "./replace-file.ts";
+export { restrictOutput } from "./restrict-output.ts";
 export { syncDirectory, syncDirectoryNow } from "./sync-directory.ts";

@@ -38,7 +38,7 @@ export async function writeRawValue(client: Client, key: string, { stdout }: Pic
 export async function setValue(client: Client, { key, value, ...options }: Pair & SetOptions): Promise<Reply> {
   const data = await client.kv.set(key, value, { ...options, keep: true }).catch((error: unknown) => {
     // A node of 0.6.0 does not know the option, and has written nothing.
-    if (isDisterError(error, "DISTER_ERR_INVALID") && error.details["got"] === "keep")
+    if (isDisterError(error, "DISTER_ERR_INVALID") && error.details["field"] === "keep")
       return client.kv.set(key, value, options);
     throw error;
   });

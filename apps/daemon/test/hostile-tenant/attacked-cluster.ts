@@ -17,7 +17,7 @@ const SERVERS = 3;
 
 type Callers = Pick<Target, "stranger" | "impostor" | "reader" | "writer" | "admin">;
 
-const rulesOf = (rights: readonly string[], prefix: string): string[] => rights.map((right) => `${right} ${prefix}`);
+const rulesOf = (rights: readonly string[], prefix: string): string[] => rights.map((right) => `${right} ${prefix}*`);
 const READING = ["kv:read", "service:read"];
 const WRITING = [...READING, "kv:write", "service:write"];
 

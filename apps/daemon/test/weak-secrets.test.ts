@@ -25,6 +25,10 @@ test.for([
   [`\ufeff${STRONG}\r\n\r\n  #the key of last year\r\n`, /^non-empty line 2 of \S+File is a comment/],
   [`${STRONG}\n; the key of the whole cluster`, /line 2 of \S+File is a comment/],
   [`// the key of the whole cluster\n${STRONG}`, /line 1 of \S+File is a comment/],
+  [`//TODO rotate this key soon\n${STRONG}`, /line 1 of \S+File is a comment/],
+  [`--managed by a tool, do not edit\n${STRONG}`, /line 1 of \S+File is a comment/],
+  [`;cluster secret for production\n${STRONG}`, /line 1 of \S+File is a comment/],
+  [`//${STRONG}\n--${STRONG}\n;${STRONG}`, /line 3 of \S+File is a comment/],
   [`${STRONG}\nhunter2\n`, /line 2 of \S+File is shorter than 16 characters/],
 ] as const)("the secret file %j stops the start, and its line is named", async ([text, problem]) => {
   for (const files of [{ SecretFile: text }, { SecretFile: OTHER, ClientSecretFile: text }]) {

@@ -3,7 +3,8 @@ import { SECRET_KEYS, secretList } from "./secrets.ts";
 
 /** Any host to which a node connects can try to guess its secret offline. */
 const KEY_CHARS_MIN = 16;
-const COMMENT = /^(?:#|(?:\/\/|;|--)\s)/;
+/** A key in base64 can start with `//` or `--`, but it has no white space. */
+const COMMENT = /^(?:[#;]|(?:\/\/|--)\S*\s)/;
 
 /**
  * Refuses a key that others could guess: a short one, or a comment in a file. Skipping it instead would change the key of a running

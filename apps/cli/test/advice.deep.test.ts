@@ -162,8 +162,9 @@ test("a server that cannot decrypt its CA starts with the former Secret added", 
   await one.stop();
   rmSync(join(one.dir, "data/certificates/node.pem"));
   writeFileSync(join(one.dir, "secret"), "another long secret");
-  expect((await one.start()).err).toContain("Add the Secret with which the cluster was created");
-  writeFileSync(join(one.dir, "secret"), `another long secret\n${secret}`);
+  expect((await one.start()).err).toContain("name that file as FormerSecretFile");
+  writeFileSync(join(one.dir, "former"), secret, { mode: 0o600 });
+  one.configure({ FormerSecretFile: join(one.dir, "former") });
   await expectToJoin(one, "");
 });
 
@@ -208,11 +209,9 @@ test("a restored server needs the secret of its backup, and init ends once it ha
   await done(offline(two, "node", "reset", "--yes"));
   await done(offline(two, "snapshot", "restore", backup));
   writeFileSync(join(two.dir, "root.token"), one.read("root.token"));
-  expect((await two.setUp("init")).err).toContain(
-    "add the Secret of that backup to its secret file, and restart the node",
-  );
+  expect((await two.setUp("init")).err).toContain("name that file as FormerSecretFile in dister.json");
   await two.stop();
-  writeFileSync(join(two.dir, "secret"), `${two.read("secret")}\n${one.read("secret")}`);
+  two.configure({ FormerSecretFile: join(one.dir, "secret") });
   await done(two.setUp("init"));
   await expectToJoin(two, "");
 });

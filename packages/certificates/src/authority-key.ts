@@ -29,7 +29,7 @@ export function decrypt(
     { key: "Secret", got, allowed },
     {
       message:
-        "the configured Secret cannot decrypt the private key of the cluster's CA. Add the Secret with which the cluster was created",
+        "the configured Secret cannot decrypt the private key of the cluster's CA. Put the Secret with which the cluster was created into a file, and name that file as FormerSecretFile",
     },
   );
 }

@@ -29,7 +29,7 @@ import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 
 const OTHER_CA =
-  "it cannot use the CA of the cluster. After a restore, add the Secret of that backup to its secret file, and restart the node";
+  "it cannot use the CA of the cluster. After a restore, put the Secret of that backup into a file, name that file as FormerSecretFile in dister.json, and restart the node";
 
 export interface InitOptions extends MachineOptions {
   readonly group?: string;

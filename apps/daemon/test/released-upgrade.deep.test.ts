@@ -8,6 +8,7 @@ import { connect } from "@dister/client";
 import { STATE_VERSION } from "@dister/store/internal";
 import { Child } from "@dister/testing/internal";
 import { expect, test } from "vitest";
+import { relayedCluster } from "./relayed-cluster.ts";
 import { lastRelease } from "./upgrade/last-release.ts";
 import {
   ask,
@@ -53,6 +54,29 @@ test("a mixed cluster takes writes under either leader, and its nodes can go bac
   cluster.program = PRESENT;
   await start(cluster, 2);
   expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
+});
+
+test("a mixed cluster with secrets takes writes, and its traffic is encrypted when all nodes are upgraded", async () => {
+  const secrets = { Secret: "a-long-and-random-secret", ClientSecret: "another-long-and-random-secret" };
+  const { cluster, takeTraffic } = await relayedCluster(3, secrets, released.daemon);
+  const client = await cluster.add({ Role: "client", ClientSecret: secrets.ClientSecret });
+  const isReadable = async (): Promise<boolean> => {
+    takeTraffic();
+    const value = "the password of the database";
+    expect((await ask(cluster, client, "PUT /api/v1/keys/key", { value })).status).toBeLessThan(300);
+    return takeTraffic().includes(value);
+  };
+  expect(await isReadable()).toBe(true);
+  await underLoad(
+    cluster,
+    () => roll(cluster, [0], PRESENT),
+    () => lead(cluster, 0),
+    () => lead(cluster, 2),
+    () => roll(cluster, [1, 2], PRESENT),
+    isReadable,
+    () => roll(cluster, [client], PRESENT),
+  );
+  expect(await isReadable()).toBe(false);
 });
 
 test.for([0, 3, 10])("a crash of all servers %i ms into the finish loses no write", async (delayMs) => {

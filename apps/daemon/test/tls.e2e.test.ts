@@ -200,12 +200,12 @@ describe("a start with an insecure configuration logs a warning", () => {
     expect(log).not.toContain(SECRET);
   });
 
-  it("X5: for peer ports without Secret and Tls, and unencrypted connections", async () => {
+  it("X5: for peer ports without Secret and Tls, and a secret on the command line", async () => {
     // A loopback address that the node does not recognize as one, so that no port is open to the network.
     const bare = await started("--Listen=::ffff:7f00:1", "--Insecure=true");
     expect(bare).toContain("peer ports are open without Secret and Tls");
     const weak = await started("--Listen=::ffff:7f00:1", "--Secret=hunter2-and-more-text");
-    expect(weak).toContain("peer connections are not encrypted");
+    expect(weak).not.toContain("peer ports are open");
     expect(weak).not.toContain("hunter2");
     expect(weak).toContain("secret on the command line is visible");
     writeFileSync(path("secret"), `${SECRET}\n`, { mode: 0o600 });

@@ -93,7 +93,7 @@ async function listening(take: (socket: Socket) => void): Promise<number> {
 type Change = (frame: Frame, direction: "there" | "back") => Uint8Array | undefined;
 const same: Change = ({ kind, body }) => encodeFrame({ kind }, body);
 
-/** An attacker that a node dials and that relays its frames to another node. */
+/** An attacker that a node dials and that relays its frames to another node, and after the proofs the bytes of TLS. */
 function between(target: number, change: Change = same): Promise<number> {
   return listening((socket) => {
     const onward = connect({ host: "127.0.0.1", port: target });
@@ -106,9 +106,12 @@ function between(target: number, change: Change = same): Promise<number> {
       [onward, socket, "back"],
     ] as const) {
       const decoder = new FrameDecoder();
-      from.on("error", () => {}).on("close", () => to.destroy());
+      let isEncrypted = false;
+      from.on("error", () => {}).on("close", () => to.end());
       from.on("data", (chunk: Buffer) => {
+        if (isEncrypted) return void to.write(chunk);
         for (const frame of decoder.push(chunk)) {
+          isEncrypted = frame.kind === FRAME_KIND.proof;
           const changed = change(frame, direction);
           if (changed !== undefined) to.write(changed);
         }
@@ -138,43 +141,25 @@ describe("X5: an attacker that relays the handshake between two nodes", () => {
     expect(b.peers.isUp(A)).toBe(false);
   });
 
-  test("cannot continue with its own hello, which it cannot seal", async () => {
+  test("cannot continue with its own hello where TLS must start", async () => {
     const b = await victim(B, { secret: SECRET });
     const c = await victim(C, { secret: SECRET });
     const forged: Change = (frame, direction) =>
-      frame.kind === FRAME_KIND.hello && direction === "there"
-        ? Buffer.concat([hello("g", Buffer.from(C)), encodeRaftFrame(HIGH_TERM)])
+      frame.kind === FRAME_KIND.proof && direction === "there"
+        ? Buffer.concat([same(frame, direction)!, hello("g", Buffer.from(C)), encodeRaftFrame(HIGH_TERM)])
         : same(frame, direction);
     b.peers.setPeer(A, addressOf(await between(c.peers.ports().raft, forged)));
-    await until(() => /hello is not authenticated/.test(c.lines.lines.join()), "refused");
+    await until(() => /plain data where TLS must start/.test(c.lines.lines.join()), "refused");
     expect([...c.accepted.things, ...c.nodes]).toEqual([]);
   });
 
-  test("cannot change a sealed hello in either direction", async () => {
-    for (const changed of ["there", "back"] as const) {
-      const b = await victim(B, { secret: SECRET });
-      const c = await victim(C, { secret: SECRET });
-      const flip: Change = (frame, direction) => {
-        if (frame.kind !== FRAME_KIND.hello || direction !== changed) return same(frame, direction);
-        return encodeFrame(
-          { kind: frame.kind },
-          frame.body.map((byte, at) => (at === 5 ? byte ^ 1 : byte)),
-        );
-      };
-      const raftPort = await between(c.peers.ports().raft, flip);
-      await expect(b.peers.hello({ host: "127.0.0.1", raftPort })).rejects.toMatchObject({
-        code: "DISTER_ERR_HANDSHAKE",
-      });
-      const target = changed === "there" ? c : b;
-      await until(() => /hello is not authenticated/.test(target.lines.lines.join()), "refused");
-      expect(target.nodes).toEqual([]);
-    }
-  });
-
   test("cannot change the purpose of a handshake or its protocol version", async () => {
-    // Changes one byte of the preface, the newest version or the purpose, and restores it on the way back.
+    // Changes one byte of the prefaces, the newest version or the purpose. With version 5, the nodes would not start TLS.
     for (const [at, there, back] of [
+      [1, 7, 6],
+      [1, 5, 6],
       [1, 6, 5],
+      [1, 5, 5],
       [2, 2, 1],
     ] as const) {
       const b = await victim(B, { secret: SECRET });
@@ -208,7 +193,7 @@ describe("X5: an attacker without the secret, the group, or the protocol version
     ["another secret", async ({ peers }) => intrude(peers, { proof: true })],
     ["no secret", async ({ peers }) => intrude(peers, { secret: false })],
     ["an announced secret without a proof", async ({ peers }) => intrude(peers, {})],
-    ["another version", async ({ peers }) => intrude(peers, { versions: [6, 9] })],
+    ["another version", async ({ peers }) => intrude(peers, { versions: [7, 9] })],
   ];
   test.each(intruders)("with %s cannot send messages or calls, join, or read node info", async (_name, run) => {
     const v = await victim(B, { secret: SECRET });

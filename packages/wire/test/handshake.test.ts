@@ -265,9 +265,9 @@ describe("protocol versions", () => {
     const old = raw(b.ports().raft);
     old.socket.write(preface({ versions: [4, 4] }));
     await until(() => old.closed, "closed");
-    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 5, 5]]);
+    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 5, 6]]);
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*an older release.*versions 4 to 4, this node 5 to 5/,
+      /refused.*an older release.*versions 4 to 4, this node 5 to 6/,
     );
   });
 
@@ -275,12 +275,12 @@ describe("protocol versions", () => {
     const lines = new Lines();
     const port = await listening((socket) => {
       socket.on("error", () => {});
-      socket.on("data", () => socket.end(preface({ versions: [6, 7] })));
+      socket.on("data", () => socket.end(preface({ versions: [7, 8] })));
     });
     const a = await started(A, {}, { logger: lines });
-    expect(await refusal(a.hello(at(port)))).toContain("it is a newer release: it supports protocol versions 6 to 7");
+    expect(await refusal(a.hello(at(port)))).toContain("it is a newer release: it supports protocol versions 7 to 8");
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*versions 6 to 7, this node 5 to 5/,
+      /refused.*versions 7 to 8, this node 5 to 6/,
     );
   });
 });

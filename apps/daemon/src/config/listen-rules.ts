@@ -76,7 +76,10 @@ export function exposedApis(config: Config): ("Api" | "Consul")[] {
   return keys.filter((key) => !isLoopback(config[key].host));
 }
 
-/** True if the connections that this node opens can cross a network without TLS. */
+/**
+ * True if the connections that this node opens can cross a network without `Tls`. A secret does not protect tokens there: every client
+ * node has the `ClientSecret`, and could pose as a server with it.
+ */
 export function dialsUnencrypted({ Tls, Scan, Peers }: Config): boolean {
   if (Tls.cert !== "") return false;
   return Scan || Peers.some((peer) => !isLoopback(parsePeerAddress(peer, "Peers").host));

@@ -17,13 +17,8 @@ export function warnOpenPaths(config: Config, logger: Logger): void {
 
 /** Warns about open ports. Without Secret and Tls, every host that can connect can join the cluster. */
 export function warnInsecureConfig(config: Config, logger: Logger): void {
-  if (!isLoopback(config.Listen) && config.Tls.cert === "") {
-    const fields = { Listen: config.Listen };
-    if (!requiresCredentials(config)) {
-      logger.warn("peer ports are open without Secret and Tls", fields);
-    } else {
-      logger.warn("peer connections are not encrypted", fields);
-    }
+  if (!isLoopback(config.Listen) && !requiresCredentials(config)) {
+    logger.warn("peer ports are open without Secret and Tls", { Listen: config.Listen });
   }
   if (!config.Insecure && !config.Api.insecure) return;
   for (const key of exposedApis(config))

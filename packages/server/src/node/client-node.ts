@@ -67,7 +67,7 @@ export class ClientNode {
    */
   readonly relay: AdapterRelay;
   /**
-   * Provides the services for DNS. The token is dropped if the connections to the servers are not encrypted.
+   * Provides the services for DNS. The token is dropped if the connections to the servers have no certificates.
    * @internal
    */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
@@ -403,7 +403,7 @@ function clientAgent(
   const credentials = () => agent.credentials();
   const followed = () => heartbeat.following;
   const link = new Relay({ self: self.id, servers, forwarder, reads, followed, credentials, clock });
-  // Without TLS, others could read the token on its way. A cluster that needs a token then refuses the agent.
+  // Without certificates, others could read the token on its way. A cluster that needs a token then refuses the agent.
   const token = isUnencrypted ? undefined : options.agent?.token;
   const agent: Agent = new Agent(
     { link, write, self, identity, network, clock, rng, logger, routineMs: (ms) => heartbeat.routineMs(ms) },

@@ -128,6 +128,6 @@ export interface ClientNodeOptions extends NodeOptions {
   readonly cacheBytes?: number | undefined;
   /** Time for which a request waits for an available server; default: 4,000 ms. */
   readonly holdMs?: number;
-  /** True if the connections to servers cross a network without TLS: requests with a token are then refused. */
+  /** True if the connections to servers cross a network without certificates: requests with a token are then refused. */
   readonly isUnencrypted?: boolean;
 }

@@ -13,6 +13,7 @@ const PREFACES: Transcript = { dialer: hex(DIALER), listener: hex(LISTENER), gro
 const PROOF_OF_DIALER = "044d7338e90fa68a510fbdcf0d25ff6abbb97df807de67439a63d1baa48d1b6d";
 const PROOF_OF_LISTENER = "50fbe012143fa5c4feaa172b92e64064c3b591a0347f99a42a8c19f81e0fc893";
 const SEAL_OF_DIALER = "8d6d4eea3a75041225319d5854408abc3bcb9813f16747c08619e234f2fe81f5";
+const TLS_KEY = "139dee20eb64e65517d25733b0a9a60091b5e26ce81f6768bb3f53e793e0fc94";
 const PROOF_OVER_TLS = "a2b453c644833241790ee0f5e3cdf6cca44130910ee897f96f2e9e33a058545d";
 
 test("the preface vector is encoded and decoded", () => {
@@ -32,6 +33,10 @@ test("the proof vectors match HMAC-SHA256 with the key k", () => {
   expect(show(secret.prove("dialer", PREFACES))).toBe(PROOF_OF_DIALER);
   expect(show(secret.prove("listener", PREFACES))).toBe(PROOF_OF_LISTENER);
   expect(secret.accepts(hex(PROOF_OF_DIALER), "dialer", PREFACES)).toBe(true);
+});
+
+test("the vector of the TLS key matches HMAC-SHA256", () => {
+  expect(show(new Secret("k").tlsKey(PREFACES))).toBe(TLS_KEY);
 });
 
 test("the vectors of a sealed hello and of a proof over TLS match HMAC-SHA256", () => {

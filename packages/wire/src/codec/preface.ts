@@ -4,7 +4,9 @@ import { badMessage } from "./message-writer.ts";
 
 /** Oldest and newest supported protocol version. */
 export const PROTOCOL_VERSION_MIN = 5;
-export const PROTOCOL_VERSION_MAX = 5;
+export const PROTOCOL_VERSION_MAX = 6;
+/** From this protocol version on, two nodes that have a secret and no certificates start TLS after their proofs. */
+export const SECRET_TLS_VERSION = 6;
 
 /** Purposes of a connection. */
 export const PURPOSE = Object.freeze({ hello: 1, raft: 2, repl: 3, snapshot: 4 } as const);
@@ -107,6 +109,11 @@ export class Secret {
   /** Verifies a proof of the peer in constant time. */
   accepts(proof: Uint8Array, role: ProofRole, transcript: Transcript): boolean {
     return proof.length === PROOF_BYTES && timingSafeEqual(proof, this.prove(role, transcript));
+  }
+
+  /** Returns the pre-shared key for the TLS of one connection. */
+  tlsKey(transcript: Transcript): Uint8Array {
+    return this.#code("dister tls 1\n", transcript);
   }
 
   /**

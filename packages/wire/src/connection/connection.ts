@@ -43,7 +43,7 @@ interface Reader {
  * a pending `read` or the handler. Without a consumer, or while suspended, it stops reading from the socket.
  */
 export class Connection {
-  readonly #socket: Socket;
+  #socket: Socket;
   readonly #decoder = new FrameDecoder({ bodyBytesMax: HANDSHAKE_FRAME_BYTES_MAX });
   readonly #closeListeners = new Set<CloseListener>();
   #queue: Uint8Array[] = [];
@@ -74,12 +74,36 @@ export class Connection {
     socket.once("data", (chunk: Uint8Array) => {
       if (looksLikeTls(chunk)) this.close("it uses TLS, but Tls is not set on this node");
     });
+    this.#attach(socket);
+  }
+
+  #attach(socket: Socket): void {
     socket.on("data", (chunk: Uint8Array) => this.#received(chunk));
-    socket.on("error", (error: NodeJS.ErrnoException) => {
-      this.close(tlsReason(error) ?? error.code ?? error.message, error.code === "ECONNRESET" ? "byPeer" : "other");
-    });
+    socket.on("error", (error) => this.#failed(error));
     socket.on("end", () => this.close(CLOSED_BY_PEER, "byPeer"));
     socket.on("close", () => this.close(CLOSED_BY_PEER, "byPeer"));
+  }
+
+  #failed(error: NodeJS.ErrnoException): void {
+    this.close(tlsReason(error) ?? error.code ?? error.message, error.code === "ECONNRESET" ? "byPeer" : "other");
+  }
+
+  /**
+   * Sends the queued frames, and continues over the TLS socket that `start` makes of the plain one. Send and read nothing meanwhile.
+   * @throws DisterError `DISTER_ERR_PEER_UNREACHABLE` if TLS fails or the connection closes.
+   */
+  async encrypt(start: (socket: Socket) => Promise<Socket>): Promise<void> {
+    // Plain bytes that are still in the decoder would later pass for encrypted ones.
+    if (this.#decoder.heldBytes > 0) this.close("it sent plain data where TLS must start", "invalidInput");
+    if (this.#closed !== undefined) throw closedError(this.#closed);
+    this.flush();
+    const { promise, resolve, reject } = Promise.withResolvers<Socket>();
+    const closed = (reason: string): void => reject(closedError(reason));
+    this.onClose(closed);
+    start(this.#socket.pause().removeAllListeners("data")).then(resolve, (error: Error) => this.#failed(error));
+    this.#socket = await promise;
+    this.#closeListeners.delete(closed);
+    this.#attach(this.#socket);
   }
 
   /** Why the connection was closed; undefined while it is open. */

@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import {
   type Clock,
   DisterError,
@@ -25,11 +26,13 @@ import {
   type Preface,
   type ProofRole,
   type Purpose,
+  SECRET_TLS_VERSION,
   type Secret,
   type Transcript,
 } from "../codec/preface.ts";
 import { isClientCertificate } from "../tls/peer-certificate.ts";
 import type { PeerTls } from "../tls/peer-tls.ts";
+import { connectWithKey, type KeyAcceptor } from "../tls/shared-key-tls.ts";
 import type { Connection } from "./connection.ts";
 
 /** Configuration of this side of a handshake. */
@@ -120,7 +123,7 @@ export function dialHandshake(
       const proof = await readKind(connection, FRAME_KIND.proof);
       if (!secret.accepts(proof, "listener", transcript)) throw refused(peer, WRONG_PROOF);
     }
-    const parties = { connection, side, peer, transcript, secret };
+    const parties = await encrypted({ connection, side, peer, transcript, secret }, connectWithKey);
     sendHello(parties, "dialer", Buffer.from(options.expected ?? "", "ascii"));
     const { info, observedAddress, body } = await readHello(parties, "listener");
     const own = side.self();
@@ -149,6 +152,7 @@ export function acceptHandshake(
     readonly purposes: readonly Purpose[];
     readonly withinMs?: number;
     readonly clientRefusal: () => string | undefined;
+    readonly keyAcceptor: KeyAcceptor;
   },
 ): Promise<HandshakeResult> {
   const peer = connection.remoteAddress;
@@ -161,7 +165,8 @@ export function acceptHandshake(
       if (secret === undefined) throw refused(peer, WRONG_PROOF);
       connection.send(encodeFrame({ kind: FRAME_KIND.proof }, secret.prove("listener", transcript)));
     }
-    const parties = { connection, side, peer, transcript, secret };
+    const startTls: StartTls = (socket, key) => options.keyAcceptor.accept(socket, key);
+    const parties = await encrypted({ connection, side, peer, transcript, secret }, startTls);
     const { info, observedAddress, body } = await readHello(parties, "dialer");
     if (info.group !== side.group) throw refusedAs(peer, "otherGroup");
     if (info.role !== ROLE.client && hasClientCredentials(connection, side, credential)) {
@@ -233,8 +238,7 @@ function credentialOf({ server, client }: Secrets): Credential {
 
 /** True if the peer has the secret or the certificate of a client node. */
 function hasClientCredentials(connection: Connection, side: HandshakeSide, credential: Credential): boolean {
-  const isEncrypted = connection.channel.length > 0;
-  const isClient = isEncrypted && isClientCertificate(connection.certificateNames, side.group);
+  const isClient = side.tls !== undefined && isClientCertificate(connection.certificateNames, side.group);
   return isClient || credential === "client";
 }
 
@@ -262,6 +266,21 @@ interface Parties {
   readonly transcript: Transcript;
   /** The shared secret that both sides of the handshake have proven to know; undefined if the connection uses no secret. */
   readonly secret: Secret | undefined;
+}
+
+type StartTls = (socket: Socket, key: Uint8Array) => Promise<Socket>;
+
+/**
+ * Starts TLS with a key from the proven secret, unless the connection has TLS already or the peer is too old. The proofs cover both
+ * prefaces, so nobody between two nodes can make one of them look old.
+ * @returns the parties with a transcript that binds the hellos to the TLS connection.
+ */
+async function encrypted(parties: Parties, start: StartTls): Promise<Parties> {
+  const { connection, side, transcript, secret } = parties;
+  const version = commonVersion(decodePreface(transcript.dialer), decodePreface(transcript.listener))!;
+  if (secret === undefined || side.tls !== undefined || version < SECRET_TLS_VERSION) return parties;
+  await connection.encrypt((socket) => start(socket, secret.tlsKey(transcript)));
+  return { ...parties, transcript: { ...transcript, channel: connection.channel } };
 }
 
 function sendHello({ connection, side, transcript, secret }: Parties, role: ProofRole, body: Uint8Array): void {

@@ -11,6 +11,7 @@ import {
   isRefusal,
 } from "../connection/handshake.ts";
 import { isClientCertificate } from "../tls/peer-certificate.ts";
+import { KeyAcceptor } from "../tls/shared-key-tls.ts";
 import { TlsAcceptor } from "../tls/tls-acceptor.ts";
 import { Admission, sourceOf } from "./admission.ts";
 import type { ClientConnections } from "./client-connections.ts";
@@ -63,6 +64,7 @@ export class PeerServer {
   readonly #incoming = new Set<IncomingConnection>();
   readonly #admission: Admission<IncomingConnection>;
   readonly #acceptor: TlsAcceptor | undefined;
+  readonly #keyAcceptor = new KeyAcceptor();
   readonly #refusals = new Refusals();
 
   private constructor(side: HandshakeSide, options: PeerServerOptions) {
@@ -181,7 +183,8 @@ export class PeerServer {
     const withinMs = Math.max(0, limitMs - (clock.nowMs() - start));
     const { purposes, clients } = this.#options;
     const clientRefusal = () => clients.refusalOf(arrival.address);
-    return acceptHandshake(arrival.connection, this.#side, { purposes, withinMs, clientRefusal });
+    const keyAcceptor = this.#keyAcceptor;
+    return acceptHandshake(arrival.connection, this.#side, { purposes, withinMs, clientRefusal, keyAcceptor });
   }
 
   async #encrypted({ socket }: IncomingConnection): Promise<Socket> {

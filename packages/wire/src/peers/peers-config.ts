@@ -54,7 +54,7 @@ export interface TcpPeersOptions {
   readonly group?: string | undefined;
   /**
    * Shared secret of the servers and monitors in the group. With it, nothing is read from a peer that has not proven
-   * the secret. It must be long and random. With a list, the node dials with the first and accepts all.
+   * the secret, and connections are encrypted even without `tls`. It must be long and random. With a list, the node dials with the first and accepts all.
    */
   readonly secret?: string | Uint8Array | readonly string[] | undefined;
   /**

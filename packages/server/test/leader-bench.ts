@@ -1,5 +1,6 @@
 import { TurnScheduler } from "@dister/model/scheduling";
 import { openStore, type Store } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Command, DisterError, ENTRY_KIND, type LogEntry, type Member, NO_LOGGER, ROLE } from "@dister/types";
 import { DEFAULT_PORTS, membershipOf } from "@dister/types/internal";
@@ -11,7 +12,7 @@ import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";
 import { Gateway } from "../src/gateway/gateway.ts";
 import { peersOver } from "./peers-over.ts";
 
-const SELF: Member = {
+export const SELF: Member = {
   id: "00000000000000A1",
   name: "self",
   role: ROLE.server,
@@ -32,6 +33,8 @@ export class LeaderBench {
   committed: Promise<void> = Promise.resolve();
   /** Returns the result of each check, and of each connection to a port. */
   probe: NonNullable<CheckerOptions["probe"]> = () => Promise.reject(new Error("the test expects no probe"));
+  /** A new value takes effect at the next {@link restart}. */
+  stateVersion = STATE_VERSION;
   #term = 1;
   #lastIndex = 0;
 
@@ -87,7 +90,7 @@ export class LeaderBench {
 
   #start(): void {
     const { state, clock } = this;
-    const membership = membershipOf([SELF]);
+    const membership = membershipOf([SELF], this.stateVersion);
     const status = () => {
       const { index } = state.applied();
       const indexes = { commitIndex: index, appliedIndex: index, lastIndex: this.#lastIndex };

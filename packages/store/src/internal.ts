@@ -6,6 +6,7 @@ export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } 
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
 export { KEEPING_VERSION } from "./keys/kept-attributes.ts";
+export { LAST_RESORT_END_VERSION } from "./services/commands.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";

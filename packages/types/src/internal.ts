@@ -168,6 +168,7 @@ export type {
   InstanceModeCommand,
   InstanceName,
   InstanceSetCommand,
+  LastResortEnd,
   ModeChange,
   PortChange,
   PortStatusCommand,

@@ -4,6 +4,7 @@ import {
   INSTANCE_MODES,
   type InstanceConfig,
   type InstanceName,
+  type LastResortEnd,
   type ModeChange,
   PORT_FAILURES,
   type PortChange,
@@ -17,11 +18,14 @@ import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
 import { changeInstances, deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
 import { definitionJson, parseDefinition, SETTINGS } from "./definition.ts";
-import { withPortFailure } from "./instance-changes.ts";
+import { withoutLastResort, withPortFailure } from "./instance-changes.ts";
 import { removeForgottenMachines } from "./machine-changes.ts";
 import { setInstances, setServices } from "./registration.ts";
 import type { ServicesState } from "./services.ts";
 import { CHECK_OUTPUT } from "./table.ts";
+
+/** The first state version in which the leader can end the last resort of a silent instance before its time. */
+export const LAST_RESORT_END_VERSION = 6;
 
 /** Instances in one command: enough for the results of one round of checks of the largest service. */
 const INSTANCES_MAX = LIMITS.serviceInstancesMax;
@@ -92,6 +96,16 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
     grows: "nothing",
     apply: ({ changes }, context) =>
       changeInstances(context, changes, (old, service, change) => withPortFailure(context, service, old, change)),
+  },
+  lastResortEnd: {
+    tag: 31,
+    since: LAST_RESORT_END_VERSION,
+    codec: struct({ instances: list(struct<LastResortEnd>({ ...INSTANCE_NAME, untilMs: uint() }), INSTANCES_MAX) }),
+    grows: "nothing",
+    apply: ({ instances }, context) =>
+      changeInstances(context, instances, (old, service, { untilMs }) =>
+        old.lastResortUntilMs === untilMs ? withoutLastResort(context, service, old) : old,
+      ),
   },
   instanceSet: {
     tag: 6,

@@ -12,7 +12,7 @@ import type { Context } from "./service-edit.ts";
  * - `fail`: the instance has refused a check or a connection of the leader, or has answered with an error.
  * - `noAnswer`: a check or a connection of the leader got no answer, or a check could not run.
  * - `silence`: the lease of the instance or of its agent has ended, or a `ttl` check got no report.
- * - `timeUp`: the time as a last resort is over, or the instance has been replaced.
+ * - `timeUp`: the time as a last resort is over, the instance has been replaced, or its silence has proved to be its own.
  */
 export type HealthEvent = "pass" | "warn" | "fail" | "noAnswer" | "silence" | "timeUp";
 

@@ -173,11 +173,17 @@ export function withAway(
   return startsAnew ? initial : afterChecks(context, settings, next);
 }
 
+/** Returns a last resort as a critical instance, which returns only when it has passed anew. */
+export function withoutLastResort(context: Context, settings: ServiceSettings, old: ServiceInstance): ServiceInstance {
+  const ended = afterEvent(context, settings, old, "timeUp");
+  return ended.away ? withoutReports(context, ended) : ended;
+}
+
 /**
  * Returns a critical instance whose `ttl` checks need new reports. An earlier report can be valid for a long time, and would bring
  * the instance back with its agent although its program has ended.
  */
-export function withoutReports(context: Context, old: ServiceInstance): ServiceInstance {
+function withoutReports(context: Context, old: ServiceInstance): ServiceInstance {
   const result = { status: "critical", output: "no report since the instance was taken out of use" } as const;
   const checkStates = old.checkStates.map((check, at) =>
     old.checks[at]!.type === "ttl" && check.status !== "critical" ? checkAfter(check, result, context) : check,

@@ -5,8 +5,7 @@ import { isHealthy } from "@dister/model/services";
 import type { ChangeEvent, ServiceInstance } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
 import { changeInstances } from "./apply-services.ts";
-import { afterEvent } from "./health.ts";
-import { withoutReports } from "./instance-changes.ts";
+import { withoutLastResort } from "./instance-changes.ts";
 import type { LastResorts } from "./last-resorts.ts";
 import type { Context } from "./service-edit.ts";
 
@@ -19,10 +18,7 @@ export function endReplacedLastResorts(context: Context, events: readonly Change
     const successors = event.instances.filter((change) => beginsToPass(change) || givenTags(change).length > 0);
     if (successors.length === 0) continue;
     const names = replacedBy(successors, service.lastResorts).map((id) => ({ service: event.name, id }));
-    changeInstances(context, names, (old, settings) => {
-      const ended = afterEvent(context, settings, old, "timeUp");
-      return ended.away ? withoutReports(context, ended) : ended;
-    });
+    changeInstances(context, names, (old, settings) => withoutLastResort(context, settings, old));
   }
 }
 

@@ -101,12 +101,24 @@ export interface PortStatusCommand {
   readonly changes: readonly PortChange[];
 }
 
+export interface LastResortEnd extends InstanceName {
+  /** The `lastResortUntilMs` of the instance. It identifies the silence that the evidence is about. */
+  readonly untilMs: number;
+}
+
+/** Makes silent instances critical before their time is over. Any other instance is ignored. */
+export interface LastResortEndCommand {
+  readonly type: "lastResortEnd";
+  readonly instances: readonly LastResortEnd[];
+}
+
 /** Commands for services and instances. */
 export type ServiceCommand =
   | ServiceSetCommand
   | ServiceDeleteCommand
   | ServiceStatusCommand
   | PortStatusCommand
+  | LastResortEndCommand
   | InstanceSetCommand
   | InstanceDeleteCommand
   | InstanceModeCommand;

@@ -76,7 +76,9 @@ export const INSTANCE_FIELDS = {
     .string()
     .refine(isHexId, { error: "the id of a member, 16 hexadecimal digits" })
     .optional()
-    .describe("Member that checks a loopback address; default: the node that receives the registration."),
+    .describe(
+      "Member on the machine of a loopback address, which runs its checks; default: the node that receives the registration.",
+    ),
   agent: z
     .string()
     .refine(isHexId, { error: "the id of an agent, 16 hexadecimal digits" })

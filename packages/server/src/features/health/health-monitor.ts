@@ -34,6 +34,7 @@ import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./
 import { PortChecks } from "./ports/port-checks.ts";
 import { ReachablePorts } from "./ports/reachable-ports.ts";
 import { ReportSender } from "./report-sender.ts";
+import { SilentInstances } from "./silent-instances.ts";
 import { TtlChecks } from "./ttl-checks.ts";
 
 /** Settings for the health checks of services. */
@@ -55,7 +56,15 @@ export interface HealthParts {
   readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "leader" | "membership" | "progress"> };
   readonly state: Pick<
     StateReader,
-    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "instancesOfAgent" | "onChange" | "onReset"
+    | "services"
+    | "service"
+    | "instance"
+    | "lease"
+    | "machines"
+    | "machineOfAgent"
+    | "instancesOfAgent"
+    | "onChange"
+    | "onReset"
   >;
   readonly gateway: LeaderGateway;
   readonly leases: Pick<LeaseKeeper, "graceMs">;
@@ -71,7 +80,7 @@ export interface HealthParts {
  * writes changes of status to the log.
  *
  * The monitor is either *following* (`#term` is 0, and results are sent to the leader) or *leading* (`#term` is the current
- * term). `#aggregator`, `#ttlChecks`, and `#portChecks` exist exactly while it is leading, and are created anew for each term.
+ * term). `#aggregator`, `#ttlChecks`, `#portChecks`, and `#silent` exist exactly while it is leading, and are created anew for each term.
  */
 export class HealthMonitor {
   readonly #parts: HealthParts;
@@ -84,6 +93,7 @@ export class HealthMonitor {
   #aggregator: HealthAggregator | null = null;
   #ttlChecks: TtlChecks | null = null;
   #portChecks: PortChecks | null = null;
+  #silent: SilentInstances | null = null;
   readonly #reachable: ReachablePorts;
   #pool: ObserverPool;
   /** For each check key, the members that were chosen by hashing to run the check. The cache is cleared when the members change. */
@@ -117,7 +127,9 @@ export class HealthMonitor {
     this.#stopListening.push(
       state.onChange((event) => {
         if (event.type === "service") this.#serviceChanged(event);
-        if (event.type === "machine") this.#portChecks?.machineChanged(event);
+        if (event.type !== "machine") return;
+        this.#portChecks?.machineChanged(event);
+        this.#silent?.machineChanged(event);
       }),
       state.onReset(() => {
         this.#instances.load(state.services());
@@ -166,6 +178,7 @@ export class HealthMonitor {
   heard({ agents, reports }: PeerRequest<"health.heartbeats">): string[] {
     const aggregator = this.#leader();
     this.#portChecks?.heard(agents);
+    this.#silent?.heard(agents);
     for (const report of reports) aggregator.recordOfAgent(report);
     return aggregator.heard(agents);
   }
@@ -273,8 +286,10 @@ export class HealthMonitor {
     this.#aggregator?.stop();
     this.#ttlChecks?.stop();
     this.#portChecks?.stop();
+    this.#silent?.stop();
     this.#term = term;
     this.#portChecks = null;
+    this.#silent = null;
     this.#aggregator = null;
     this.#ttlChecks = null;
     if (term === 0) return;
@@ -294,15 +309,9 @@ export class HealthMonitor {
       },
       this.#options,
     );
-    this.#portChecks = new PortChecks({
-      ...shared,
-      reachable: this.#reachable,
-      aggregator: this.#aggregator,
-      ttlChecks,
-      checker: this.#checker,
-      clock: new UnpausedClock(clock),
-      scheduler,
-    });
+    const ofPorts = { ...shared, reachable: this.#reachable, checker: this.#checker, clock: new UnpausedClock(clock) };
+    this.#portChecks = new PortChecks({ ...ofPorts, aggregator: this.#aggregator, ttlChecks, scheduler });
+    this.#silent = new SilentInstances({ ...ofPorts, self, raft });
   }
 
   /** Returns the results of a `ttl` check. The leader is shown as the observer, because it receives the reports. */
@@ -319,6 +328,7 @@ export class HealthMonitor {
     this.#aggregator?.serviceChanged(change);
     this.#reachable.serviceChanged(change);
     this.#portChecks?.serviceChanged(change);
+    this.#silent?.serviceChanged(change);
   }
 
   #checkKeys(): string[] {

@@ -18,8 +18,9 @@ export function loopbackLocator(self: NodeId, members: () => readonly Member[], 
 
 /**
  * Sets `member` on each instance in a command that is checked at a loopback address. Only that member can run the check, because
- * the address means a different machine on every other member. A `member` that such an instance already names is kept. Instances
- * with another address, or with an agent, get no `member`.
+ * the address means a different machine on every other member. A `member` that such an instance already names is kept. An
+ * instance at loopback that has a lease or a `ttl` check gets it too, if there is one, because the member is the node on its machine.
+ * Other instances, and those with an agent, get no `member`.
  * @param member - the member on the machine that received the command; undefined for none.
  * @param loopbackNames - the other names that mean loopback on that machine.
  * @throws DisterError `DISTER_ERR_INVALID` for a loopback address without a member.
@@ -33,14 +34,19 @@ export function withCheckingMember(
   const services = command.services.map((service) => {
     const instances = service.instances.map(({ member: given, ...instance }): InstanceConfig => {
       const host = checkedLoopback(instance, loopbackNames);
-      if (host === undefined || instance.agent !== undefined) return instance;
+      if (instance.agent !== undefined || (host === undefined && !isRenewedAtLoopback(instance))) return instance;
       const checking = given ?? member;
-      if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
-      return { ...instance, member: checking };
+      if (checking !== undefined) return { ...instance, member: checking };
+      if (host === undefined) return instance;
+      throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
     });
     return { ...service, instances };
   });
   return { ...command, services };
+}
+
+function isRenewedAtLoopback({ host = "", lease, checks }: InstanceConfig): boolean {
+  return isOwnMachine(host) && (lease !== undefined || checks.some(({ type }) => type === "ttl"));
 }
 
 /** The first loopback address at which an instance is checked. */

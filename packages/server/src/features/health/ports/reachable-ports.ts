@@ -27,7 +27,7 @@ interface Port {
 }
 
 /**
- * Finds out which ports of agents' instances this server can reach. Only at those does a later failure say something about the
+ * Finds out which ports this server can reach, among those of instances that can fall silent. Only at those does a later failure say something about the
  * program, and not about a firewall. Every server does this, so that a new leader knows it from the start of its term.
  *
  * The server connects to a passing instance until it has succeeded once, because some programs log or count bare connections. It
@@ -84,9 +84,12 @@ export class ReachablePorts {
 
   /** Undefined if the leader has no reason to connect to the instance. Loopback would be the server's own machine. */
   #addressOf(instance: ServiceInstance): string | undefined {
-    const { agent, host, port, away, portFailure } = instance;
-    if (!this.#isEnabled || agent === undefined || !host || !port) return undefined;
-    if (away || portFailure || isAbsent(instance) || isOwnMachine(host)) return undefined;
+    const { agent, host, port, away, portFailure, health, lease, checks } = instance;
+    if (!this.#isEnabled || !host || !port || portFailure || isOwnMachine(host)) return undefined;
+    if (health === "silent") return writtenAddress(host, port);
+    if (away || isAbsent(instance)) return undefined;
+    const hasTtl = lease !== undefined || checks.some(({ type }) => type === "ttl");
+    if (agent === undefined) return hasTtl ? writtenAddress(host, port) : undefined;
     const machine = this.#parts.state.machineOfAgent(agent);
     // An agent at loopback runs on the only machine of its cluster, with which the leader ends too.
     return machine === undefined || isOwnMachine(machine.address) ? undefined : writtenAddress(host, port);

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
 import { DisterError, type FileSystem, type LogPosition, type Membership } from "@dister/types";
 import { assertNotNewer } from "@dister/types/internal";
+import { draftOf, replaceDurably } from "./durable-file.ts";
 
 const FORMAT_VERSION = 1;
 const CHECKSUM_BYTES = 32;
@@ -34,7 +35,6 @@ export interface SnapshotPlace {
 /** Loads and replaces one snapshot file of a directory. Only one `save` may run at a time. */
 export class SnapshotFile {
   readonly #fileSystem: FileSystem;
-  readonly #directory: string;
   readonly #path: string;
   readonly #owner: string | undefined;
 
@@ -42,7 +42,6 @@ export class SnapshotFile {
   constructor({ fileSystem, directory, owner }: SnapshotPlace, name = "snapshot") {
     this.#owner = owner;
     this.#fileSystem = fileSystem;
-    this.#directory = directory;
     this.#path = join(directory, name);
     makeDurableDirectory(fileSystem, directory);
     // An earlier process may have ended between the rename of a snapshot and this sync.
@@ -77,30 +76,19 @@ export class SnapshotFile {
    * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
    */
   async save({ state, ...header }: Snapshot): Promise<void> {
-    const { background } = this.#fileSystem;
-    const temporary = `${this.#path}.new`;
     const body = Buffer.concat([
       Buffer.from(`${JSON.stringify({ version: FORMAT_VERSION, owner: this.#owner, ...header })}\n`),
       state,
     ]);
-    if (this.#fileSystem.exists(temporary)) await background.remove(temporary);
-    const file = await background.open(temporary, "create");
-    try {
-      await background.write(file, [
-        [0, checksumOf(body)],
-        [CHECKSUM_BYTES, body],
-      ]);
-      await file.datasync();
-    } finally {
-      file.close();
-    }
-    await background.rename(temporary, this.#path);
-    await background.syncDirectory(this.#directory);
+    await replaceDurably(this.#fileSystem, this.#path, [
+      [0, checksumOf(body)],
+      [CHECKSUM_BYTES, body],
+    ]);
   }
 
   /** Removes the file, and what an unfinished `save` has left. A power loss may bring them back. */
   async remove(): Promise<void> {
-    for (const path of [this.#path, `${this.#path}.new`]) {
+    for (const path of [this.#path, draftOf(this.#path)]) {
       if (this.#fileSystem.exists(path)) await this.#fileSystem.background.remove(path);
     }
   }

@@ -14,6 +14,7 @@ import {
 import { assertFormat, drawHexId, isHexId, NO_MEMBERSHIP } from "@dister/types/internal";
 import { CONTRACT_CHECKS, checkFunction, checkHexId, checkString } from "@dister/types/internal/arguments";
 import { systemRng } from "@dister/types/system";
+import { replaceDurably, replaceDurablyNow } from "../durable-file.ts";
 import { TaskQueue } from "../task-queue.ts";
 import { checkKnownCluster, checkMakeParts, checkOpenOptions, checkProposal } from "./identity-arguments.ts";
 
@@ -264,36 +265,13 @@ export class IdentityFile {
     return this.#updates.run(async () => {
       const identity = change(this.#identity);
       if (identity === this.#identity) return;
-      const { background } = this.#fileSystem;
-      const path = `${this.#directory}/identity.json`;
-      const temporary = `${path}.new`;
-      if (this.#fileSystem.exists(temporary)) await background.remove(temporary);
-      const file = await background.open(temporary, "create");
-      try {
-        await background.write(file, [[0, encodeIdentity(identity)]]);
-        await file.datasync();
-      } finally {
-        file.close();
-      }
-      await background.rename(temporary, path);
-      await background.syncDirectory(this.#directory);
+      await replaceDurably(this.#fileSystem, `${this.#directory}/identity.json`, [[0, encodeIdentity(identity)]]);
       this.#identity = identity;
     });
   }
 
   #save(identity: Identity): void {
-    const path = `${this.#directory}/identity.json`;
-    const temporary = `${path}.new`;
-    if (this.#fileSystem.exists(temporary)) this.#fileSystem.remove(temporary);
-    const file = this.#fileSystem.open(temporary, "create");
-    try {
-      file.writeAt([encodeIdentity(identity)], 0);
-      file.datasyncNow();
-    } finally {
-      file.close();
-    }
-    this.#fileSystem.rename(temporary, path);
-    this.#fileSystem.syncDirectory(this.#directory);
+    replaceDurablyNow(this.#fileSystem, `${this.#directory}/identity.json`, [[0, encodeIdentity(identity)]]);
     this.#identity = identity;
   }
 }

@@ -58,6 +58,11 @@ describe("the built page", () => {
     expect(script).not.toMatch(/zod/i);
   });
 
+  // The compiler refuses the others too, but the types of Node.js declare `DisposableStack` whatever `lib` says.
+  test("has a script without the built-in functions that browsers may lack", () => {
+    expect(read("main.js").match(/getOrInsert|groupBy|withResolvers|DisposableStack/g)).toBeNull();
+  });
+
   test("has sources that never convert text to markup", () => {
     const directory = join(import.meta.dirname, "../src");
     for (const name of globSync("**/*.{ts,tsx}", { cwd: directory })) {

@@ -1,6 +1,7 @@
 // Groups instances by the address of their machine, whether or not that machine runs a node.
 
 import type { MachineView, NodeView } from "@dister/client";
+import { groupsOf } from "@dister/model/collections";
 import type { ShownInstance, ShownService } from "./services.ts";
 
 export interface Placed {
@@ -28,8 +29,8 @@ export function hostsOf(
   const byName = new Map(machines.map(({ name, address }) => [name.toLowerCase(), address]));
   const addressOf = ({ instance: { machine, member, local, host } }: Placed): string =>
     byName.get(machine?.toLowerCase() ?? "") || (members.find(({ id }) => id === member)?.ip ?? local ?? host ?? "");
-  const instancesAt = Map.groupBy(instancesOf(services), addressOf);
-  const machinesAt = Map.groupBy(machines, ({ address }) => address);
+  const instancesAt = groupsOf(instancesOf(services), (instance) => [addressOf(instance)]);
+  const machinesAt = groupsOf(machines, ({ address }) => [address]);
   return [...new Set([...instancesAt.keys(), ...machinesAt.keys()])].filter(Boolean).map((address) => {
     const [machine, other] = machinesAt.get(address) ?? [];
     return { address, machine: other ? undefined : machine, instances: instancesAt.get(address) ?? [] };

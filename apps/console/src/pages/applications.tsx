@@ -1,4 +1,5 @@
 import { bakeMode, versionText } from "@dister/deploy/internal/browser";
+import { groupsOf } from "@dister/model/collections";
 import { countText } from "@dister/model/text";
 import { hrefOf } from "../model/address.ts";
 import { isStarting, latelyOf, type WatchedApplication } from "../model/applications.ts";
@@ -34,7 +35,7 @@ export function Applications({ applications }: { applications: readonly WatchedA
 
 /** A machine passes if the instances of all its process types do. */
 function Machines({ application: { instances } }: { application: WatchedApplication }) {
-  const machines = [...Map.groupBy(instances, ({ id }) => id).values()];
+  const machines = [...groupsOf(instances, ({ id }) => [id]).values()];
   const passing = machines.filter((own) => own.every(({ state }) => state === "passing"));
   if (passing.length === machines.length) return <Badge state="passing" text={countText(machines.length, "machine")} />;
   const unwell = instances.filter((one) => one.state !== "passing" && !isStarting(one));

@@ -1,4 +1,5 @@
 import type { LockView } from "@dister/client";
+import { groupsOf } from "@dister/model/collections";
 import { durationText } from "@dister/model/text";
 import { holderName, releaseLock } from "../actions/locks.ts";
 import { route } from "../live/route.ts";
@@ -32,7 +33,7 @@ export function LocksPage() {
   const leases = useRead(() => (denied("observe") ? undefined : client.leases()), [], REFRESH_MS);
   const search = route.value.query["search"]?.toLowerCase() ?? "";
   const matches = (...texts: readonly unknown[]) => texts.join(" ").toLowerCase().includes(search);
-  const held = Map.groupBy(locks.data ?? [], ({ holder }) => holder?.lease);
+  const held = groupsOf(locks.data ?? [], ({ holder }) => [holder?.lease]);
   const locksOf = (lease: number) => (held.get(lease) ?? []).map(({ name }) => name);
   useChanges(
     [...wholeNames("kv:read").map((lock) => ({ lock })), ...prefixes("kv:read").map((locks) => ({ locks }))],

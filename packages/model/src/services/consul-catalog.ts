@@ -3,6 +3,7 @@
 
 import { type Member, ROLE, type Service, type ServiceInstance, type StateReader } from "@dister/types";
 import type { Backend, InstanceSpec, PublicMachine } from "@dister/types/internal";
+import { groupsOf } from "../collections/groups.ts";
 
 /** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
 export const NODE_CHECKS_SERVICE = "consul.checks";
@@ -123,7 +124,7 @@ export class CatalogNodes {
     const node = member ? { ...ofMachine, name: member.name, address: member.address.host, member } : ofMachine;
     const service = this.#service;
     if (node === undefined || service === undefined) return node;
-    this.#checksByNode ??= Map.groupBy(service.instances, (one) => nodeNameOf(one).toLowerCase());
+    this.#checksByNode ??= groupsOf(service.instances, (one) => [nodeNameOf(one).toLowerCase()]);
     // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
     const instance = this.#checksByNode
       .get(key)

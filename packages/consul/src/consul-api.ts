@@ -89,8 +89,8 @@ export class ConsulApi implements HttpAdapter {
     ]) {
       for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {
         const [method, path] = route.split(" ") as [string, string];
-        const methods = this.#handlers.get(path) ?? new Map<string, typeof handler>();
-        this.#handlers.set(path, methods.set(method, handler));
+        const methods = this.#handlers.getOrInsertComputed(path, () => new Map());
+        methods.set(method, handler);
         if (legacyGet && LEGACY_GET.test(path)) methods.set("GET", handler);
       }
     }

@@ -113,7 +113,7 @@ export class ScriptedProcess implements RunningProcess {
   readonly #clock: Clock;
   readonly #stopMs: number;
   #behavior: Behavior | "starts" = "starts";
-  #exit!: (exit: Exit) => void;
+  readonly #exit = Promise.withResolvers<Exit>();
 
   constructor(
     clock: Clock,
@@ -135,7 +135,7 @@ export class ScriptedProcess implements RunningProcess {
     if (memoryBytes !== undefined) this.memoryBytes = async () => this.usedBytes;
     this.port = launch.spec.program.port === "none" ? undefined : pid;
     this.launch = launch;
-    this.exited = new Promise((resolve) => (this.#exit = resolve));
+    this.exited = this.#exit.promise;
     clock.setTimer(startMs, () => this.#behavior === "starts" && this.become(behavior));
   }
 
@@ -145,8 +145,8 @@ export class ScriptedProcess implements RunningProcess {
 
   become(behavior: Behavior): void {
     this.#behavior = behavior;
-    if (behavior === "exits") this.#exit({ isClean: false, reason: "exited with code 1" });
-    if (behavior === "finishes") this.#exit({ isClean: true, reason: "exited with code 0" });
+    if (behavior === "exits") this.#exit.resolve({ isClean: false, reason: "exited with code 1" });
+    if (behavior === "finishes") this.#exit.resolve({ isClean: true, reason: "exited with code 0" });
   }
 
   async check(signal: AbortSignal, hasRecentReply = false): Promise<CheckResult> {

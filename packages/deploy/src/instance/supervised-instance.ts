@@ -87,8 +87,8 @@ export class SupervisedInstance {
   /** Aborts when all processes have stopped. */
   readonly #ended = new AbortController();
   readonly #reporting: Promise<void>;
-  #refuse!: (error: Error) => void;
-  #outgrow!: (protocol: Protocol) => void;
+  readonly #refusal = Promise.withResolvers<Error>();
+  readonly #outgrowth = Promise.withResolvers<Protocol>();
   /**
    * For a program that must not run twice: the latest replacement of its process, for which instances take turns. The promise
    * resolves when this instance is back in use.
@@ -106,13 +106,13 @@ export class SupervisedInstance {
     const { signal } = this.#ended;
     this.#parts = parts;
     this.#options = options;
-    this.refused = new Promise((resolve) => (this.#refuse = resolve));
-    this.outgrown = new Promise((resolve) => (this.#outgrow = resolve));
+    this.refused = this.#refusal.promise;
+    this.outgrown = this.#outgrowth.promise;
     this.#reconciler = new Reconciler(parts, parts.keeper, {
       ...options,
       signal,
       onChange: () => this.#follow(),
-      onRefusal: (error) => this.#reconciler.isFresh && this.#refuse(error),
+      onRefusal: (error) => this.#reconciler.isFresh && this.#refusal.resolve(error),
     });
     this.#registrar = this.#createRegistrar();
     this.#reporter = this.#createReporter();
@@ -189,7 +189,7 @@ export class SupervisedInstance {
       onSent: () => this.#afterReport(),
       onCutOff: (isCutOff) => (this.#reconciler.isCutOff = isCutOff),
       // No error may end a machine that has saved a version, because it runs the program.
-      onRefusal: this.#reconciler.isFresh ? this.#refuse : undefined,
+      onRefusal: this.#reconciler.isFresh ? this.#refusal.resolve : undefined,
     };
     return new Reporter(parts, this.#options);
   }
@@ -211,7 +211,7 @@ export class SupervisedInstance {
     const { service, type } = this.#options;
     const { wanted, otherProtocol, current, drift } = this.#reconciler;
     this.#runner.see(this.#reconciler.now);
-    if (otherProtocol !== undefined) return this.#outgrow(otherProtocol);
+    if (otherProtocol !== undefined) return this.#outgrowth.resolve(otherProtocol);
     this.#note("drift", drift && `this machine ${drift}. Decide with: dister reconcile ${service}`);
     if (wanted === undefined) return this.#reporter.noteChange();
     const lacksType = protocolOf(current, this.#options) === undefined;

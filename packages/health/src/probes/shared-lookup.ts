@@ -50,11 +50,8 @@ export function sharedLookup(options: SharedLookupOptions = {}): NameLookup {
     lastTimedOut = result.catch(() => undefined);
     return result;
   };
-  return (name) => {
-    const shared = pending.get(name);
-    if (shared !== undefined) return shared;
-    const result = (timedOut.has(name) ? resolveInTurn(name) : resolve(name)).finally(() => pending.delete(name));
-    pending.set(name, result);
-    return result;
-  };
+  return (name) =>
+    pending.getOrInsertComputed(name, () =>
+      (timedOut.has(name) ? resolveInTurn(name) : resolve(name)).finally(() => pending.delete(name)),
+    );
 }

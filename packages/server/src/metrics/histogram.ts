@@ -51,8 +51,7 @@ export class Histogram {
     const text = Object.entries(labels)
       .map(([name, value]) => `${name}=${JSON.stringify(String(value))}`)
       .join(",");
-    if (!this.#series.has(text)) this.#series.set(text, new Series(this.definition.buckets));
-    return this.#series.get(text)!;
+    return this.#series.getOrInsertComputed(text, () => new Series(this.definition.buckets));
   }
 
   /** Returns the histogram in the text format of Prometheus. */

@@ -123,10 +123,7 @@ function answerChecks(check: LabCheck): void {
 
   check("a slow call does not block another; replies arrive in any order", async (lab) => {
     const { a, b } = await pair(lab);
-    let release = (): void => {};
-    const slow = new Promise<void>((resolve) => {
-      release = resolve;
-    });
+    const { promise: slow, resolve: release } = Promise.withResolvers<void>();
     b.rpc.serve("slow", () => slow.then(() => bytes(1)));
     b.rpc.serve("fast", () => Promise.resolve(bytes(2)));
     const first = follow(a.rpc.call(B, "slow", bytes(), { timeoutMs: 5_000 }));

@@ -397,10 +397,8 @@ function snapshotChecks(check: LabCheck): void {
 
   check("S6: a heartbeat arrives while a snapshot is blocked", async (lab) => {
     const { a, atB } = await pair(lab);
-    let open = (): void => {};
-    atB.gate = new Promise((resolve) => {
-      open = resolve;
-    });
+    const { promise: gate, resolve: open } = Promise.withResolvers<void>();
+    atB.gate = gate;
     const chunks = Array.from({ length: 24 }, () => new Uint8Array(256 * 1024));
     const snapshot = ended(lab, a.transport.sendSnapshot(B, OFFER, from(chunks)), "the reply");
     await lab.until(() => atB.offers.length === 1, "the snapshot begins");

@@ -185,12 +185,8 @@ async function runCommand(
 ): Promise<number> {
   let tree: ProcessTree | undefined;
   // The listener comes first, so that no signal ends this process while the command already runs.
-  const endListening = io.onSignal((signal) => tree?.signal(signal), PASSED_SIGNALS);
-  try {
-    tree = await startTree(command, { env, ...(directory && { cwd: directory }), stdin: "inherit", graceMs: GRACE_MS });
-    await tree.exited;
-    return await tree.stop();
-  } finally {
-    endListening();
-  }
+  using _signals = { [Symbol.dispose]: io.onSignal((signal) => tree?.signal(signal), PASSED_SIGNALS) };
+  tree = await startTree(command, { env, ...(directory && { cwd: directory }), stdin: "inherit", graceMs: GRACE_MS });
+  await tree.exited;
+  return await tree.stop();
 }

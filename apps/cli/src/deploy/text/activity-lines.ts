@@ -31,7 +31,7 @@ export class FetchLines {
 export function checkLines(activities: readonly NamedActivity[]): string[] {
   const lines = new Map<string, string>();
   for (const { name, checks = [] } of activities) {
-    for (const check of checks) if (!lines.has(check)) lines.set(check, printable(`${name}: ${check}`));
+    for (const check of checks) lines.getOrInsertComputed(check, () => printable(`${name}: ${check}`));
   }
   return [...lines.values()].slice(0, CHECKS_SHOWN);
 }

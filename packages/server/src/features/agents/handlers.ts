@@ -175,8 +175,7 @@ async function instancesByKey(
     for (const instance of instances) {
       const key = machineKeyOf(instance);
       if (!keys.has(key)) continue;
-      if (!byKey.has(key)) byKey.set(key, []);
-      byKey.get(key)!.push({ service, instance, inUseCount });
+      byKey.getOrInsertComputed(key, () => []).push({ service, instance, inUseCount });
     }
     if (call.isBusy) await call.turn();
   }

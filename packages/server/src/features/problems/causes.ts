@@ -66,12 +66,14 @@ export function withCauses(faults: readonly Finding[], ofServices: readonly Find
 /** Returns the places by their names in lower case, and for each service the places of its failed instances. */
 function placesOf({ members, machines, services }: PlaceFacts) {
   const places = new Map<string, Place>();
-  const placeNamed = (name: string, address: string): Place => {
-    const key = name.toLowerCase();
-    if (!places.has(key))
-      places.set(key, { name, address, failedServices: new Set(), failedCount: 0, hasWorkingInstance: false });
-    return places.get(key)!;
-  };
+  const placeNamed = (name: string, address: string): Place =>
+    places.getOrInsertComputed(name.toLowerCase(), () => ({
+      name,
+      address,
+      failedServices: new Set(),
+      failedCount: 0,
+      hasWorkingInstance: false,
+    }));
   /** Null for a key that several machines share. */
   const byKey = new Map<string, Place | null>();
   for (const machine of [...machines, ...members.map((one) => ({ name: one.name, ...memberMachine(one) }))]) {

@@ -1,6 +1,6 @@
 import { SortedList } from "@dister/model/collections";
-import { type CatalogNodes, weightsOf } from "@dister/model/consul-catalog";
-import { isAdvertised, isLastResort, usability } from "@dister/model/services";
+import type { CatalogNodes } from "@dister/model/consul-catalog";
+import { hasConsulWeight, inConsulUnit, isAdvertised, isLastResort, usability, weightOf } from "@dister/model/services";
 import type { Service, ServiceInstance } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
 import { type Host, HostSet, hostOf } from "./host.ts";
@@ -15,7 +15,7 @@ export interface Endpoint {
   readonly definedIndex: number;
   readonly host: Host;
   readonly port: number;
-  /** The weight as it was registered, before scaling. */
+  /** The weight in dister's unit, before scaling. */
   readonly weight: number;
   /** The tags, in lower case. */
   readonly tags: readonly string[];
@@ -83,6 +83,8 @@ export class Endpoints {
     { readonly instance: ServiceInstance; readonly endpoint: Endpoint | undefined }
   >();
   #heaviest = new SortedList(heaviestFirst);
+  /** The number of instances whose weight has Consul's unit. */
+  #consulCount = 0;
   #all = new Tiers();
   /** The cached endpoints for each tag, oldest first. */
   readonly #byTag = new Map<string, Tiers>();
@@ -110,6 +112,7 @@ export class Endpoints {
     }
     this.#heaviest = new SortedList(heaviestFirst);
     this.#all = new Tiers();
+    this.#consulCount = 0;
     this.#byTag.clear();
     this.#counted.clear();
     for (const instance of service.instances) this.#replace(instance.id, instance);
@@ -126,12 +129,13 @@ export class Endpoints {
 
   /**
    * Returns the weight for an SRV record.
-   * @param isPlain - true: the weight as registered. False: scaled so that the largest is 65,535, because HAProxy divides weights
+   * @param isPlain - true: the weight as Consul's API shows it. False: scaled so that the largest is 65,535, because HAProxy divides weights
    * by 256.
    */
   recordWeight({ weight }: Endpoint, isPlain: boolean): number {
-    const largest = Math.max(1, Number(this.#heaviest.first!.weight));
-    return Math.min(isPlain ? weight : Math.ceil((weight * WEIGHT_MAX) / largest), WEIGHT_MAX);
+    const largest = Math.max(1, weightOf(this.#heaviest.first!));
+    const plain = this.#consulCount > 0 ? inConsulUnit(weight) : weight;
+    return Math.min(isPlain ? plain : Math.ceil((weight * WEIGHT_MAX) / largest), WEIGHT_MAX);
   }
 
   #addTag(tag: string): Tiers {
@@ -146,11 +150,13 @@ export class Endpoints {
     const old = this.#counted.get(id);
     this.#counted.delete(id);
     if (old !== undefined) this.#heaviest.delete(old.instance);
+    if (old !== undefined && hasConsulWeight(old.instance)) this.#consulCount--;
     if (old?.endpoint !== undefined) this.#count(old.endpoint, -1);
     if (instance === null) return;
     const endpoint = this.#endpointOf(instance);
     this.#counted.set(id, { instance, endpoint });
     this.#heaviest.set(instance);
+    if (hasConsulWeight(instance)) this.#consulCount++;
     if (endpoint !== undefined) this.#count(endpoint, 1);
   }
 
@@ -168,7 +174,7 @@ export class Endpoints {
     const hasWarning = [instance, nodeChecks].some(
       (one) => one?.health === "warning" || one?.consul?.checks?.some(({ status }) => status === "warning"),
     );
-    const weight = weightsOf(instance)[hasWarning ? "warning" : "passing"];
+    const weight = weightOf(instance, hasWarning ? instance.consul?.warningWeight : undefined);
     const tags = instance.tags?.map((tag) => tag.toLowerCase()) ?? [];
     return {
       position: instance.position,
@@ -183,5 +189,5 @@ export class Endpoints {
 }
 
 function heaviestFirst(a: ServiceInstance, b: ServiceInstance): number {
-  return b.weight - a.weight || a.position - b.position;
+  return weightOf(b) - weightOf(a) || a.position - b.position;
 }

@@ -1,5 +1,5 @@
 import { SortedList } from "@dister/model/collections";
-import { addressKey, isHealthy, isLastResort, stateOf } from "@dister/model/services";
+import { addressKey, isHealthy, isLastResort, stateOf, weightOf } from "@dister/model/services";
 import { type BalancePolicy, DisterError } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
 import { type Balancer, type BalancerOptions, createBalancer } from "../balancer.ts";
@@ -195,9 +195,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 
   #evaluate(instance: T, { backSinceMs, ejected }: Measures): Choice<T> {
-    const { id, weight, tags } = instance;
+    const { id, tags } = instance;
     const choice = {
-      weight,
+      weight: weightOf(instance),
       alive: true,
       excluded: this.#exclusion(instance) ?? (ejected?.has(id) ? "ejected" : undefined),
       healthySinceMs: backSinceMs?.get(id),

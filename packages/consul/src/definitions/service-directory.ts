@@ -129,7 +129,9 @@ function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefi
   const withChecks = (checks: readonly CheckDefinition[]): ServiceSpec => {
     const draft = newDraft();
     draft.setChecks([...own, ...checks]);
-    return draft.validated();
+    const service = draft.validated();
+    // Even an empty `consul` says that the weight has Consul's unit.
+    return { ...service, instances: service.instances.map((instance) => ({ consul: {}, ...instance })) };
   };
   return { id, withChecks };
 }

@@ -1,5 +1,6 @@
-import { type CatalogNode, NODE_CHECKS_SERVICE, weightsOf } from "@dister/model/consul-catalog";
-import { isAway } from "@dister/model/services";
+import { type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { hasConsulWeight, inConsulUnit, isAway } from "@dister/model/services";
+import type { Service } from "@dister/types";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import {
@@ -36,10 +37,18 @@ export function viewNode(node: CatalogNode, datacenter: string) {
   };
 }
 
+/** A change makes a new object of its service, so an entry never goes out of date. */
+const MIXED = new WeakMap<Service, boolean>();
+
+/** Whether a service has weights in Consul's unit. If it has none, its other weights need no rounding to that unit. */
+function isMixed(service: Service): boolean {
+  return MIXED.getOrInsertComputed(service, ({ instances }) => instances.some(hasConsulWeight));
+}
+
 export function viewService({ service, instance }: Entry) {
   const { host = "", port = 0, consul } = instance;
   const tagged = Object.entries(consul?.taggedAddresses ?? {});
-  const { passing, warning } = weightsOf(instance);
+  const weight = hasConsulWeight(instance) || !isMixed(service) ? instance.weight : inConsulUnit(instance.weight);
   return {
     ID: serviceIdOf(instance),
     Service: serviceNameOf({ service, instance }),
@@ -48,7 +57,7 @@ export function viewService({ service, instance }: Entry) {
     TaggedAddresses: Object.fromEntries(tagged.map(([tag, one]) => [tag, { Address: one.host, Port: one.port }])),
     Meta: instance.meta ?? {},
     Port: port,
-    Weights: { Passing: passing, Warning: warning },
+    Weights: { Passing: weight, Warning: consul?.warningWeight ?? weight },
     EnableTagOverride: consul?.enableTagOverride ?? false,
     CreateIndex: instance.definedIndex,
     ModifyIndex: service.definedIndex,

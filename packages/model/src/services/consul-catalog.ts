@@ -53,10 +53,6 @@ export function nodeNameOf({ machine, host }: InstanceSpec): string {
   return machine ?? host ?? "";
 }
 
-export function weightsOf({ weight, consul }: InstanceSpec): { passing: number; warning: number } {
-  return { passing: weight, warning: consul?.warningWeight ?? weight };
-}
-
 type NodesState = Pick<Backend["state"], "service" | "machines"> & Partial<Pick<StateReader, "machine">>;
 
 /**

@@ -44,3 +44,4 @@ export { ServiceCache } from "./service-cache.ts";
 export { ServiceIndex } from "./service-index.ts";
 export { hasFailed, type InstanceHealth, serviceProblems } from "./service-problems.ts";
 export { ServiceState } from "./service-state.ts";
+export { hasConsulWeight, inConsulUnit, type Weighted, weightOf } from "./weights.ts";

@@ -42,7 +42,9 @@ export const INSTANCE_FIELDS = {
     .optional()
     .describe("Tags for filters, for the policy `first`, and for Prometheus."),
   meta: meta.optional().describe("Your own metadata. Up to 100 names of letters, digits, and `_ . : / -`."),
-  weight: weight.default(100).describe("Weight for balancing; 0 is never chosen."),
+  weight: weight
+    .default(100)
+    .describe("Weight for balancing; 0 is never chosen. A unit of a weight from Consul's API or files counts as 100."),
   checks: z
     .array(CheckSchema)
     .max(LIMITS.instanceChecksMax)

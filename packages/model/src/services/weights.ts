@@ -1,0 +1,25 @@
+// Consul's default weight is 1, and dister's is 100. An instance keeps the weight that it was given, in the unit of its interface.
+
+import type { InstanceSpec } from "@dister/types/internal";
+
+const CONSUL_UNIT = 100;
+
+export type Weighted = Pick<InstanceSpec, "weight" | "machine" | "start" | "consul" | "file">;
+
+/**
+ * Whether an instance was defined in Consul's words. Consul's API sets `machine` and `start`. A service file of either format can
+ * have those, so one in Consul's format always has `consul`.
+ */
+export function hasConsulWeight({ machine, start, consul, file }: Weighted): boolean {
+  return consul !== undefined || (machine !== undefined && start !== undefined && file === undefined);
+}
+
+/** The weight of an instance in dister's unit. @param weight - another weight of that instance, such as the one for a warning. */
+export function weightOf(instance: Weighted, weight = instance.weight): number {
+  return hasConsulWeight(instance) ? weight * CONSUL_UNIT : weight;
+}
+
+/** Converts a weight from dister's unit. Only 0 becomes 0. */
+export function inConsulUnit(weight: number): number {
+  return Math.max(Math.sign(weight), Math.round(weight / CONSUL_UNIT));
+}

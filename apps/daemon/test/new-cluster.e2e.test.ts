@@ -131,3 +131,19 @@ test("the leases of a backup cannot be renewed, fence nothing, and end", async (
   expect(await refusal("POST", "/api/v1/locks/held", { ttlMs: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
   expect(await refusal("POST", "/api/v1/locks/short", { ttlMs: 1_000 })).toBeUndefined();
 });
+
+test("a restored server checks the instances of its former agent again, and keeps them", async () => {
+  const setup = await start(1);
+  const register = async (Name: string): Promise<void> => {
+    const Check = { TCP: new URL(setup.cluster.url(0)).host, Interval: "1s" };
+    const body = JSON.stringify({ Name, Port: 1, Check });
+    expect((await setup.consul("agent/service/register", { method: "PUT", body })).status).toBe(200);
+  };
+  const passingCount = async () => ((await (await setup.consul("health/service/web?passing")).json()) as []).length;
+  await register("web");
+  await expect.poll(passingCount).toBe(1);
+  await replace(setup, "restore", "--from", await save(setup, "backup"));
+  await expect.poll(passingCount).toBe(1);
+  await register("other");
+  expect(Object.keys((await (await setup.consul("agent/services")).json()) as object).sort()).toEqual(["other", "web"]);
+});

@@ -33,7 +33,7 @@ function entry(index: number, command: Command): LogEntry {
 }
 
 /** Creates a backup of the state after these commands, with the configured secret. */
-async function backupOf(commands: readonly Command[]): Promise<string> {
+async function backupOf(commands: readonly Command[], timeMs = TIME_MS): Promise<string> {
   const store = await openMemory();
   await store.apply(commands.map((command, at) => entry(at + 1, command)));
   // A backup has the state version of its membership.
@@ -51,7 +51,7 @@ async function backupOf(commands: readonly Command[]): Promise<string> {
     cluster: "00000000000000CC",
     node: "00000000000000A1",
     version: "0",
-    timeMs: TIME_MS,
+    timeMs,
     logId: store.appliedLogId(),
     keys: store.kvCount(),
     services: store.services().length,
@@ -66,8 +66,8 @@ async function backupOf(commands: readonly Command[]): Promise<string> {
 }
 
 /** The state of a restored node after it has applied its log. */
-async function restoredFrom(commands: readonly Command[], withoutPasswords = false) {
-  const from = await backupOf(commands);
+async function restoredFrom(commands: readonly Command[], withoutPasswords = false, timeMs = TIME_MS) {
+  const from = await backupOf(commands, timeMs);
   const {
     node: nodeId,
     cluster: clusterId,
@@ -98,7 +98,7 @@ const found = (name: string, ids: readonly string[], status: 0 | 1): Command => 
   })),
 });
 
-it("restored instances are unchecked and no last resort, and keep start and mode", async () => {
+it("the instances of an old backup are unchecked and no last resort, and keep start and mode", async () => {
   const at = { host: "h", port: 1 };
   const starts = { ...at, start: "passing" };
   const node = [
@@ -133,6 +133,32 @@ it("restored instances are unchecked and no last resort, and keep start and mode
     ["is-in-maintenance", "maintenance", "none"],
   ]);
 });
+
+it.each([
+  [9, "lastResort"],
+  [11, "none"],
+])(
+  "after the restore of a backup that is %d minutes old, the usability of what was in use is %s",
+  async (minutes, used) => {
+    const instances = ["was-passing", "was-critical"].map((id) => ({ id, host: "h", port: 1 }));
+    const strict = { ...service("strict", instances), lastResort: false };
+    const { services } = await restoredFrom(
+      [
+        { type: "serviceSet", services: [service("s", instances), strict] },
+        ...["s", "strict"].flatMap((name) => [found(name, ["was-passing"], 1), found(name, ["was-critical"], 0)]),
+      ],
+      false,
+      Date.now() - minutes * 60_000,
+    );
+    expect(services.map((one) => one.instances.map(usability))).toEqual([
+      [used, "none"],
+      ["none", "none"],
+    ]);
+    expect(services.flatMap((one) => one.instances.map(({ checkStates }) => checkStates[0]!.status))).toEqual(
+      Array(4).fill("unknown"),
+    );
+  },
+);
 
 it("restored instances of a service that requires several commands are unchecked", async () => {
   const node = Array.from({ length: 10_000 }, (_, at) => ({ host: `10.0.${at >> 8}.${at & 255}`, port: 80 }));

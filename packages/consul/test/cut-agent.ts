@@ -19,8 +19,9 @@ export class CutAgent {
   text: string | undefined;
   isDiskFull = false;
   rules = 1;
+  cluster = "first";
   latencyMs = 0;
-  readonly #server: Agent;
+  #server: Agent;
   readonly #token: string | undefined;
   #link: Link = "up";
   #relay!: KeepingRelay;
@@ -43,6 +44,12 @@ export class CutAgent {
     this.#link = link;
   }
 
+  /** Follows a server that was restored from a backup. */
+  follow(server: Agent): void {
+    this.#server = server;
+    this.cluster += ", restored";
+  }
+
   /** As after a crash: the old process writes nothing more. */
   async restart(): Promise<void> {
     const start = ++this.#startCount;
@@ -57,6 +64,7 @@ export class CutAgent {
         logger: { ...NO_LOGGER, warn: (_message, fields) => this.warnings.push(fields) },
         file: { read: async () => this.text, write },
         rules: () => (["up", "name taken"].includes(this.#link) ? this.rules : undefined),
+        cluster: () => this.cluster,
         relay: { identify: ({ secret }) => ({ account: undefined, secret }), send: (request) => this.#send(request) },
       },
       this.#token,

@@ -25,12 +25,21 @@ export class OneService {
 
   get reader(): Pick<
     StateReader,
-    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "instancesOfAgent" | "onChange" | "onReset"
+    | "services"
+    | "service"
+    | "instance"
+    | "lease"
+    | "machines"
+    | "machineOfAgent"
+    | "instancesOfAgent"
+    | "onChange"
+    | "onReset"
   > {
     return {
       services: () => [this.service],
       service: (name) => (name === this.service.name ? this.service : undefined),
       instance: ({ id }) => this.service.instances.find((one) => one.id === id),
+      lease: () => undefined,
       machines: () => [],
       machineOfAgent: () => undefined,
       instancesOfAgent: () => [],

@@ -3,6 +3,7 @@
 export { decodeEntry } from "./apply.ts";
 export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
+export { memberIdByName } from "./backup/restored-instances.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
 export { KEEPING_VERSION } from "./keys/kept-attributes.ts";

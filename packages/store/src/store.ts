@@ -18,6 +18,7 @@ import { LOG_ID_RANDOM_SIZE } from "@dister/types/internal";
 import { checkFunction, checkInteger, completeEntries, invalidArgument } from "@dister/types/internal/arguments";
 import { applyEntries } from "./apply.ts";
 import { renumber } from "./backup/renumber.ts";
+import { doubtResults } from "./backup/restored-instances.ts";
 import { StoreReader } from "./reader.ts";
 import { snapshotError } from "./snapshot/chunks.ts";
 import type { RestoredState } from "./snapshot/filler.ts";
@@ -174,6 +175,17 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#assertRunning();
     checkInteger("index", index, this.state.applied.index + 1, LIMITS.indexMax);
     renumber(this.state, index);
+  }
+
+  /**
+   * Makes the checked instances that are in use last resorts until their next results. Call it only after {@link renumber}.
+   * @returns the keys of those instances.
+   * @internal
+   */
+  doubtResults(wallMs: number): ReadonlySet<string> {
+    this.#assertRunning();
+    checkInteger("wallMs", wallMs);
+    return doubtResults(this.state, wallMs);
   }
 
   /**

@@ -44,6 +44,7 @@ const call = (owner: object, name: string, args: readonly unknown[]): unknown =>
 const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   apply: [[setEntry(next, [`key ${next % 7}`, `${next}`]), setEntry(next + 1, ["a", `${next}`])]],
   renumber: [next + 10],
+  doubtResults: [0],
   restore: [{ index: next, term: 1 }, MEMBERSHIP, { digest: "d", chunkCount: 1, byteCount: 1 }],
   snapshot: [nothing],
   outgoing: [0],

@@ -89,7 +89,7 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
       read: async () => (existsSync(path) ? readFile(path, "utf8") : undefined),
       write: (text: string) => replaceFile(path, text, { mode: 0o600 }),
     };
-    const components = { ...parts, file, relay: node.relay, rules: () => node.rulesLogId };
+    const components = { ...parts, file, relay: node.relay, rules: () => node.rulesLogId, cluster: () => node.cluster };
     const relay = new KeepingRelay(components, Agent.token || undefined);
     await relay.start();
     parts.closers.push(() => relay.stop());

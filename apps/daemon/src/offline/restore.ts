@@ -1,4 +1,5 @@
 import { dirname, join, resolve } from "node:path";
+import { instanceKey } from "@dister/model/services";
 import { IdentityFile } from "@dister/server";
 import { drawSuccessorId, machineNetwork } from "@dister/server/internal";
 import { encodeCommand } from "@dister/store";
@@ -28,6 +29,8 @@ import type { OfflineParts } from "./offline-parts.ts";
 
 /** Status changes per command: far below the size limit of an entry. */
 const STATUSES_PER_COMMAND = 5_000;
+/** An older backup makes no instance a last resort, because it could bring back a primary that has been replaced since. */
+const RECENT_MS = 600_000;
 
 export interface RestoreOptions {
   /** Path of the backup. */
@@ -153,7 +156,8 @@ async function build(
   const { node: nodeId, cluster: clusterId, group } = restored;
   const index = logIdIndex(restored.start);
   const term = restored.head.term;
-  const { services, inState } = await fillState(parts, { path: join(directory, "state.db"), index }, options);
+  const isRecent = Math.abs(parts.wallMs() - restored.head.timeMs) < RECENT_MS;
+  const { services, inState } = await fillState(parts, { path: join(directory, "state.db"), index, isRecent }, options);
   const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(restored.head) });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
   const origin = options.assertAlone && { cluster: restored.head.cluster, addresses: restored.head.addresses ?? [] };
@@ -174,9 +178,10 @@ function ownHostIn({ addresses = [] }: BackupHead): string | undefined {
   return addresses.find(({ host }) => own.has(host))?.host;
 }
 
+/** @returns `services` without the instances that are last resorts until their first results. */
 async function fillState(
   parts: OfflineParts,
-  { path, index }: { path: string; index: number },
+  { path, index, isRecent }: { path: string; index: number; isRecent: boolean },
   { from, config, withoutPasswords = false }: RestoreOptions,
 ): Promise<{ services: readonly Service[]; inState: Membership }> {
   const store = await parts.openStore(path);
@@ -184,14 +189,19 @@ async function fillState(
     const secrets = withoutPasswords ? [] : openingSecrets(config);
     await restoreBackup(parts.readFile(from), store, secrets);
     store.renumber(index);
-    return { services: store.services(), inState: store.membership() ?? NO_MEMBERSHIP };
+    const doubted = isRecent ? store.doubtResults(parts.wallMs()) : new Set();
+    const services = store.services().map((service) => ({
+      ...service,
+      instances: service.instances.filter(({ id }) => !doubted.has(instanceKey({ service: service.name, id }))),
+    }));
+    return { services, inState: store.membership() ?? NO_MEMBERSHIP };
   } finally {
     await store.close();
   }
 }
 
 /**
- * Resets the status of all instances, because the results in the backup can be outdated. Instances are used after their first
+ * Resets the status of instances, because the results in the backup can be outdated. Instances are used after their first
  * successful check, or immediately with `"start": "passing"`.
  */
 function uncheckedCommands(services: readonly Service[], requestId: string): Uint8Array[] {

@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import { isExpired } from "@dister/model/access";
 import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
 import { type AdapterReply, ANONYMOUS, assertNotNewer } from "@dister/types/internal";
+import type { AcceptedRequests } from "./accepted-requests.ts";
 import type { Inventory, ListedCheck, Rights } from "./briefing.ts";
-import { LocalCall, type LocalRequest } from "./local-call.ts";
+import { isReport, LocalCall, type LocalRequest, type Sent } from "./local-call.ts";
 
 const FILE_VERSION = 1;
-const REPORT_ROUTE = /^check\/(?:pass|warn|fail|update)\//;
 const EXPIRED = { Status: "critical", Output: "TTL expired" } as const;
 
 export interface MemoryComponents {
@@ -22,12 +22,6 @@ export interface MemoryComponents {
   };
   readonly clock: Clock;
   readonly logger: Logger;
-}
-
-export interface Sent {
-  readonly url: string;
-  readonly body: string;
-  readonly secret?: string | undefined;
 }
 
 /** A PUT that the agent has acknowledged during an outage, and keeps until a server has answered it. */
@@ -123,7 +117,7 @@ export class AgentMemory {
     const call = new LocalCall(before, rights);
     const reply = call.run(request, sent.body);
     if (call.inventory === before) return reply;
-    const kept = this.#keptAfter(call, { ...sent, owner: token?.name ?? ANONYMOUS }, REPORT_ROUTE.test(request.route));
+    const kept = this.#keptAfter(call, { ...sent, owner: token?.name ?? ANONYMOUS }, isReport(request));
     assertRoom(kept, LIMITS.agentKeptBytesMax);
     const own = kept.filter(({ owner }) => owner === (token?.name ?? ANONYMOUS));
     if (rights.hasTokens) assertRoom(own, LIMITS.agentKeptBytesMax / 2);
@@ -148,20 +142,31 @@ export class AgentMemory {
     }
   }
 
-  /**
-   * Returns the body to send to a server for a request that was queued during an outage. If the request reports the status of a
-   * TTL check, and is older than that TTL by now, the body reports `critical` instead.
-   */
-  bodyOf(request: KeptRequest): string {
-    return this.#isOutdated(request) ? JSON.stringify(EXPIRED) : request.body;
+  /** Queues requests again that a former cluster has accepted, before those that are waiting. */
+  repeat({ requests, reports }: ReturnType<AcceptedRequests["take"]>): void {
+    const owned = <T extends Sent>(sent: T) => ({
+      ...sent,
+      owner: this.rightsOf(sent.secret)?.token?.name ?? ANONYMOUS,
+    });
+    const newer = new Set(this.kept.map(({ report }) => report?.checkId));
+    const valid = reports.map(owned).filter((one) => !newer.has(one.report.checkId) && !this.#isOutdated(one));
+    this.kept = [...requests.map(owned), ...valid, ...this.kept];
   }
 
-  #keptAfter(call: LocalCall, request: KeptRequest, isReport: boolean): KeptRequest[] {
+  /**
+   * Returns what to send to a server for a queued request. If the request reports the status of a TTL check, and is older than
+   * that TTL by now, it reports `critical` instead.
+   */
+  current(request: KeptRequest): Pick<Sent, "url" | "body"> {
+    return this.#isOutdated(request) ? updateOf(request.report!.checkId, EXPIRED) : request;
+  }
+
+  #keptAfter(call: LocalCall, request: KeptRequest, isOnlyReport: boolean): KeptRequest[] {
     const { serviceId, reported, inventory } = call;
     // A repetition of the last kept request is not kept again. Many programs repeat their registration periodically.
     const last = this.kept.findLast((one) => one.serviceId === serviceId);
     const isRepeated = last?.url === request.url && last.body === request.body && last.secret === request.secret;
-    const isNeeded = !isReport && !(isRepeated && checkOwners(inventory) === checkOwners(this.inventory!));
+    const isNeeded = !isOnlyReport && !(isRepeated && checkOwners(inventory) === checkOwners(this.inventory!));
     const unchanged = inventory.checks.filter((check) => check.ttlMs !== undefined && !reported.includes(check));
     const unchangedIds = new Set(unchanged.map(({ shown }) => shown.CheckID));
     return [
@@ -173,8 +178,7 @@ export class AgentMemory {
 
   #reportOf({ shown: { CheckID, Status, Output }, ttlMs }: ListedCheck) {
     return {
-      url: `/v1/agent/check/update/${encodeURIComponent(CheckID)}`,
-      body: JSON.stringify({ Status, Output }),
+      ...updateOf(CheckID, { Status, Output }),
       report: { checkId: CheckID, wallMs: this.#components.clock.wallMs(), ttlMs: ttlMs! },
     };
   }
@@ -208,6 +212,10 @@ export class AgentMemory {
  */
 export function keyOf(secret: string | undefined): string {
   return secret === undefined ? "" : createHash("sha256").update(secret).digest("hex");
+}
+
+function updateOf(checkId: string, result: { Status: string; Output: string }): Pick<Sent, "url" | "body"> {
+  return { url: `/v1/agent/check/update/${encodeURIComponent(checkId)}`, body: JSON.stringify(result) };
 }
 
 /** Returns a text that changes when a check moves to another service. */

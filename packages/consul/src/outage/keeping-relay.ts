@@ -2,9 +2,10 @@ import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
-import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
+import { AcceptedRequests } from "./accepted-requests.ts";
+import { AgentMemory, keyOf, type MemoryComponents } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
-import { localRequestOf } from "./local-call.ts";
+import { localRequestOf, type Sent } from "./local-call.ts";
 
 /** Milliseconds between two rounds of background work. A waiting request looks at the connection every `POLL_MS`. */
 const ROUND_MS = 1_000;
@@ -26,6 +27,8 @@ export interface KeepingComponents extends MemoryComponents {
   readonly relay: AdapterRelay;
   /** Returns the version of the cluster's access rules, or undefined while no server with a leader answers. */
   readonly rules: () => number | undefined;
+  /** Returns the id of the followed cluster, which a restore changes. Empty until a server was found. */
+  readonly cluster: () => string;
 }
 
 /**
@@ -35,11 +38,16 @@ export interface KeepingComponents extends MemoryComponents {
  * - Connected, with an empty queue: servers answer all requests, and the copy is refreshed from a server at intervals.
  * - Cut off: requests about this machine are answered from the copy, and the writes among them are queued ("kept").
  * - Connected, with queued writes: they are delivered one at a time, before any later write of the agent.
+ *
+ * When a restored cluster replaces the followed one, the writes that the former has accepted are queued again.
  */
 export class KeepingRelay implements AdapterRelay {
   readonly #components: KeepingComponents;
   readonly #agentToken: string | undefined;
   readonly #memory: AgentMemory;
+  readonly #accepted = new AcceptedRequests();
+  /** The cluster that has accepted those requests. */
+  #cluster = "";
   readonly #stopped = new AbortController();
   /** The secrets of the tokens that were used since this node started and whose rights are cached for outages, by their hash. */
   readonly #secrets = new Map<string, string | undefined>([[keyOf(undefined), undefined]]);
@@ -82,6 +90,7 @@ export class KeepingRelay implements AdapterRelay {
     const memory = this.#memory;
     const { method, url, secret, body } = request;
     if (!url.startsWith("/v1/agent/")) return relay.send(request);
+    this.#noticeRestore();
     const startMs = clock.nowMs();
     const endMs = () => (method === "GET" ? startMs : Math.max(startMs, this.#deliveredMs)) + DELIVERY_WAIT_MS;
     while (memory.kept.length > 0 && !this.#isCutOff() && clock.nowMs() < endMs()) await sleep(clock, POLL_MS);
@@ -96,14 +105,19 @@ export class KeepingRelay implements AdapterRelay {
     }
     const reply = await this.#attempt(request, canAnswer);
     if (reply === undefined) return memory.answer(local!, sent);
-    if (reply.status === 200 && url.startsWith("/v1/agent/leave"))
+    if (reply.status === 200 && url.startsWith("/v1/agent/leave")) {
       memory.inventory &&= { ...memory.inventory, services: [], checks: [] };
+      this.#accepted.take(undefined);
+    }
     if (reply.status !== 200 || local === undefined) return reply;
+    if (method !== "GET") {
+      this.#writeCount++;
+      this.#accepted.add(local, sent, clock.wallMs());
+      this.#noticeRestore();
+    }
     if (memory.rightsOf(secret) === undefined) await this.#brief(secret).catch(() => undefined);
     else if (memory.rights.has(keyOf(secret))) this.#secrets.set(keyOf(secret), secret);
-    if (method === "GET") return reply;
-    this.#writeCount++;
-    memory.applied(local, sent);
+    if (method !== "GET") memory.applied(local, sent);
     return reply;
   }
 
@@ -139,6 +153,12 @@ export class KeepingRelay implements AdapterRelay {
     return clock.nowMs() - this.#connectedMs >= OUTAGE_MS_MIN;
   }
 
+  #noticeRestore(): void {
+    const former = this.#cluster;
+    this.#cluster = this.#components.cluster();
+    if (former !== "" && former !== this.#cluster) this.#memory.repeat(this.#accepted.take(this.#memory.inventory));
+  }
+
   async #run(): Promise<void> {
     const { signal } = this.#stopped;
     while (!signal.aborted) {
@@ -156,6 +176,7 @@ export class KeepingRelay implements AdapterRelay {
   async #catchUp(): Promise<void> {
     const { rules, clock } = this.#components;
     const memory = this.#memory;
+    this.#noticeRestore();
     while (memory.kept.length > 0) await this.#deliverOldest();
     for (const key of new Set([keyOf(undefined), ...memory.rights.keys()])) {
       if (rules() === undefined || memory.rights.get(key)?.rules === rules()) continue;
@@ -167,9 +188,11 @@ export class KeepingRelay implements AdapterRelay {
     // `identify` throws here if the token of the agent would be sent without TLS.
     const { secret } = this.identify({ secret: this.#agentToken, address: "127.0.0.1", channel: "loopback" });
     const briefing = await this.#brief(secret, "?inventory");
+    this.#noticeRestore();
     // Discard the briefing if a write was acknowledged in the meantime, because the briefing may lack it.
     if (this.#writeCount !== writeCount || memory.kept.length > 0) return;
     memory.inventory = briefing?.inventory;
+    if (memory.inventory !== undefined) this.#accepted.keepOnly(memory.inventory);
     this.#briefingDueMs = clock.nowMs() + BRIEFING_MS;
   }
 
@@ -177,8 +200,10 @@ export class KeepingRelay implements AdapterRelay {
     const memory = this.#memory;
     await Promise.all(this.#abandoned);
     const request = memory.kept[0]!;
-    const { status, text: reason } = await this.#exchange("PUT", { ...request, body: memory.bodyOf(request) });
-    if (status !== 200) {
+    const { status, text: reason } = await this.#exchange("PUT", { ...request, ...memory.current(request) });
+    const wallMs = request.report?.wallMs ?? this.#components.clock.wallMs();
+    if (status === 200) this.#accepted.add(localRequestOf("PUT", request.url)!, request, wallMs);
+    else {
       const { url, serviceId, owner: token } = request;
       this.#components.logger.warn("kept request refused", {
         path: url.split("?")[0],

@@ -44,12 +44,23 @@ export interface LocalRequest {
   readonly query: URLSearchParams;
 }
 
+export interface Sent {
+  readonly url: string;
+  readonly body: string;
+  readonly secret?: string | undefined;
+}
+
 /** Parses a Consul request that a client node can answer by itself during an outage. Returns undefined for any other request. */
 export function localRequestOf(method: string, url: string): LocalRequest | undefined {
   const [path = ""] = url.split("?", 1);
   const [, route, id] = READS.exec(`${method} ${path}`) ?? WRITES.exec(`${method} ${path}`) ?? [];
   if (route === undefined) return undefined;
   return { route, id: decodedPath(id!), query: new URLSearchParams(url.slice(path.length)) };
+}
+
+/** Whether a request reports the status of a TTL check. */
+export function isReport({ route }: LocalRequest): boolean {
+  return /^check\/(?:pass|warn|fail|update)\//.test(route);
 }
 
 /**

@@ -257,6 +257,14 @@ export class ClientNode {
   }
 
   /**
+   * The id of the cluster that this node follows; empty until it has found one.
+   * @internal
+   */
+  get cluster(): string {
+    return this.#servers.cluster;
+  }
+
+  /**
    * The servers to which this node is connected, without removed ones.
    * @internal
    */

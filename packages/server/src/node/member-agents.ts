@@ -47,12 +47,15 @@ export class MemberAgents {
   adapter: (() => Promise<HttpAdapter>) | undefined;
   readonly #member: MemberParts["member"];
   readonly #self: NodeComponents["self"];
+  readonly #state: NodeComponents["state"];
+  #stopListening: (() => void) | undefined;
   readonly #stopped = new AbortController();
 
   constructor(components: NodeComponents, parts: MemberParts, options: MemberSettings) {
     const { self, state, host, identity, network, clock, rng, logger } = components;
     this.#member = parts.member;
     this.#self = self;
+    this.#state = state;
     this.registry = new AgentRegistry(state);
     const server = new AgentServer({
       ...parts,
@@ -81,6 +84,14 @@ export class MemberAgents {
     );
   }
 
+  /** Starts the own agent if it is needed. After a restore, it must take over the instances of this machine. */
+  start(): void {
+    const start = (): void => this.own.start(this.#state.machine(this.#self.info().name)?.restored === true);
+    // A member that joins a restored cluster gets its state as a snapshot.
+    this.#stopListening = this.#state.onReset(start);
+    start();
+  }
+
   /**
    * For a caller on this member's machine, returns a function that registers this member as the agent of that machine, so that it
    * checks the caller's instances. Returns undefined for callers on other machines; their instances are checked by the servers.
@@ -104,6 +115,7 @@ export class MemberAgents {
 
   stop(): void {
     this.#stopped.abort();
+    this.#stopListening?.();
     this.own.stop();
     this.server.stop();
     this.registry.stop();

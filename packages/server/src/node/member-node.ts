@@ -430,7 +430,7 @@ export class MemberNode {
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
     this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });
     for (const task of tasks) task.start();
-    if (!this.#stopping) this.#api.agents.own.start();
+    if (!this.#stopping) this.#api.agents.start();
     // Report the status once more, because this node may have been elected before the tasks existed.
     this.#onStatus(raft.status());
   }

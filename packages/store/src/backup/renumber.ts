@@ -3,6 +3,7 @@ import { checkInteger, checkNumber, checkObject } from "@dister/types/internal/a
 import { getAccess, setAccess } from "../access/table.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
+import { handOverToNewMembers } from "./restored-instances.ts";
 
 // A cluster that starts from old data must use log indexes above all that were used since: by the old cluster, or by clusters
 // restored from this or any other backup. These clusters share only the wall clock, so the first index is derived from it.
@@ -86,6 +87,7 @@ export function renumber(state: State, index: number): void {
   for (const stored of services.instanceRows.frozen()) {
     services.setInstance({ ...stored, instance: { ...stored.instance, definedIndex: index } });
   }
+  handOverToNewMembers(state);
   for (const machine of machines.values()) machines.replace(machine.name, { ...machine, modifyIndex: index });
   // A lock holder in the old data may have lost its lock since. So its fencing token is made obsolete, and its lease can no
   // longer be renewed. The holder may also have renewed the lease since, so the lease gets its full TTL once more.

@@ -14,7 +14,7 @@ import { type ApplyContext, busy, type CommandDefinitions, conflict, Rejection }
 import { NAME } from "../core/fields.ts";
 import { Demand } from "../core/ledger.ts";
 import { addLease, countLease, endLeases, type LeasesState } from "../leases/lease-changes.ts";
-import { deleteInstances } from "../services/apply-services.ts";
+import { changeInstances, deleteInstances } from "../services/apply-services.ts";
 import { putMachine, removeMachine, takeAddress, updateDrains, updatePresence } from "../services/machine-changes.ts";
 import { machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
@@ -133,6 +133,7 @@ function join(command: Join, context: Context): number {
 
   // Move the instances before any other change, because the move can be rejected.
   if (old?.agent === agent) moveInstances(context, command, formerAddress ?? address);
+  else if (old?.restored && isMember && old.address === address) giveInstances(context, old.agent!, agent);
   else if (old?.agent !== undefined) deleteInstances(context, state.services.ofAgent(old.agent));
   if (!keepsLease) addLease(context, lease);
   putMachine(context, name, machine);
@@ -151,9 +152,16 @@ function withoutAgentState(machine: typeof NEW_MACHINE): typeof NEW_MACHINE {
     addressTaken: _addressTaken,
     owner: _owner,
     formerAddress: _formerAddress,
+    restored: _restored,
     ...kept
   } = machine;
   return kept;
+}
+
+/** Gives the instances of one agent to another. All ids of agents have one length, so the sizes of the definitions stay. */
+function giveInstances(context: Context, from: string, agent: string): void {
+  const { services, applied } = context.state;
+  changeInstances(context, services.ofAgent(from), (old) => ({ ...old, agent, definedIndex: applied.index }));
 }
 
 /** Updates the instances of an agent that still use the machine's old address (`from`) to its new address. */

@@ -44,6 +44,7 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     addressTaken: optional(constant(true)),
     formerAddress: optional(ADDRESS),
     consul: optional(CONSUL_NODE),
+    restored: optional(constant(true)),
   }),
   keyOf: ({ name }) => name.toLowerCase(),
   rows: ({ machines }) => machines.rows,

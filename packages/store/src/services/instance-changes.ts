@@ -268,7 +268,7 @@ function withCheck(instance: ServiceInstance, old: CheckState, next: CheckState)
   return { ...instance, checkStates: instance.checkStates.map((check) => (check.id === old.id ? next : check)) };
 }
 
-function unknownCheck(id: string): CheckState {
+export function unknownCheck(id: string): CheckState {
   return { id, status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" };
 }
 

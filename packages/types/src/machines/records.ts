@@ -51,6 +51,8 @@ export interface Machine {
   readonly addressSinceMs?: number;
   /** Present while the agent is away, and another machine has got its address. */
   readonly addressTaken?: true;
+  /** Present on the machine of a member from a restore until an agent joins. A member with its address takes its instances over. */
+  readonly restored?: true;
   /**
    * The machine's previous address, as long as the machine still has it too. The instances at that address move when the machine
    * loses it.

@@ -1,3 +1,4 @@
+import { memberIdByName } from "@dister/store/internal";
 import { SeededRng } from "@dister/testing";
 import { ROLE } from "@dister/types";
 import { membershipOf } from "@dister/types/internal";
@@ -75,6 +76,8 @@ describe("observersOf for a loopback address", () => {
         // A member without a vote can check its own machine, too.
         expect(observersOf(at("C3"), pool)).toEqual(["C3"]);
         expect(observersOf(at("D4"), pool)).toEqual([]);
+        // A restore names the member in this way, because its id changes.
+        expect(observersOf(at(memberIdByName("B2")), pool)).toEqual(["B2"]);
       }
     }
   });

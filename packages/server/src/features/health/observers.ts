@@ -1,4 +1,5 @@
 import { rankByKey } from "@dister/balance";
+import { memberIdByName } from "@dister/store/internal";
 import type { Membership, NodeId } from "@dister/types";
 import { voterIds } from "@dister/types/internal";
 import type { KnownCheck } from "./instances.ts";
@@ -11,10 +12,10 @@ export interface ObserverPool {
   /** Number of observers per instance; 1: only the leader. */
   readonly observers: number;
   /**
-   * The ids of all members, if they are on several machines. Null if all share one machine, where any member can check a loopback
-   * address.
+   * The id of each member by the values that an instance's `member` can have for it, if the members are on several machines. Null if
+   * all share one machine, where any member can check a loopback address.
    */
-  readonly machines: ReadonlySet<NodeId> | null;
+  readonly machines: ReadonlyMap<string, NodeId> | null;
 }
 
 type CheckedInstance = Pick<KnownCheck, "key" | "type"> & {
@@ -24,7 +25,8 @@ type CheckedInstance = Pick<KnownCheck, "key" | "type"> & {
 /** Builds the pool from the membership. Members with the same host are assumed to be on one machine. */
 export function poolOf(membership: Membership, leader: NodeId | null, observers: number): ObserverPool {
   const hosts = new Set(membership.members.map(({ address }) => address.host));
-  const machines = hosts.size > 1 ? new Set(membership.members.map(({ id }) => id)) : null;
+  const ids = membership.members.flatMap(({ id, name }) => [id, memberIdByName(name)].map((key) => [key, id] as const));
+  const machines = hosts.size > 1 ? new Map(ids) : null;
   return { members: voterIds(membership), leader, observers, machines };
 }
 
@@ -55,7 +57,7 @@ export function observersOf(checked: CheckedInstance, pool: ObserverPool): NodeI
   const { member, agent } = checked.instance;
   if (checked.type === "ttl") return [];
   if (agent !== undefined) return [agent];
-  if (machines !== null && member !== undefined) return machines.has(member) ? [member] : [];
+  if (machines !== null && member !== undefined) return machines.has(member) ? [machines.get(member)!] : [];
   if (!isRanked(checked, pool)) return leader === null ? [] : [leader];
   return rankByKey(checked.key, members, (id) => id).slice(0, observers);
 }

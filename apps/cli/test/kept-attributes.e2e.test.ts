@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { reservePorts } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";
@@ -13,13 +14,19 @@ const [port] = await reservePorts(1);
 const node = await startTestNode({ Consul: { host: "127.0.0.1", port: port! } });
 const { kv } = node.client;
 const directory = mkdtempSync(join(tmpdir(), "dister-kept-"));
+let token: string | undefined;
 afterAll(async () => {
   await node.stop();
   rmSync(directory, { recursive: true });
 });
 
 async function dister(...argv: string[]): Promise<void> {
-  const io = new Capture({ DISTER_URL: node.url, EDITOR: "sed -i s/old/new/", PATH: process.env["PATH"] });
+  const io = new Capture({
+    DISTER_URL: node.url,
+    DISTER_TOKEN: token,
+    EDITOR: "sed -i s/old/new/",
+    PATH: process.env["PATH"],
+  });
   expect(await run(argv, io), io.err).toBe(0);
 }
 
@@ -93,4 +100,31 @@ test("kv put with a TTL gives a key a new lease, and keeps its flags", async () 
   const { lease } = await kv.set("renewed", "old", { ttlMs: 600_000, flags: "7" });
   await dister("kv", "put", "renewed", "new", "--ttl", "1h");
   expect(await kv.record("renewed")).toSatisfy((record) => record.flags === "7" && record.lease > lease!);
+});
+
+test("kv put keeps the count of a released lock", async () => {
+  const session = await newSession();
+  await consul(`kv/counted?acquire=${session}`, "old");
+  await consul(`kv/counted?release=${session}`, "old");
+  await dister("kv", "put", "counted", "new");
+  expect(await kv.record("counted")).toMatchObject({ value: "new", lockIndex: 1 });
+});
+
+test("a secret that Consul's API has written and deleted is not in the history", async () => {
+  for (const value of ["first", "second"]) await consul("kv/vault/secret", value);
+  await fetch(`http://127.0.0.1:${port}/v1/kv/vault/secret`, { method: "DELETE" });
+  expect(await kv.history("vault/secret")).toEqual({ current: null, versions: [] });
+});
+
+// This test comes last, because it turns tokens on.
+test("no command needs a right to the lease that it keeps", async () => {
+  await using root = connect({ urls: node.url, token: (await node.client.tokens.bootstrap()).secret });
+  token = (await root.tokens.create({ name: "other", rules: ["kv:read", "kv:write"] })).secret;
+  for (const [name, write] of COMMANDS) {
+    const key = `foreign-${name}`;
+    await root.kv.set(key, "new");
+    const { lease } = await root.kv.set(key, "old", { ttlMs: 600_000 });
+    await write(key);
+    expect(await root.kv.record(key)).toMatchObject({ value: "new", lease });
+  }
 });

@@ -1,8 +1,14 @@
 // A command that replaces a record from its options drops no setting in silence.
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, request as httpRequest } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
@@ -143,4 +149,56 @@ test("a token for one service cannot remove another whose name begins alike, and
   const refused = await dister("service rm orders-db", created.out.trim());
   expect(refused).toMatchObject({ code: 9, err: expect.stringContaining("write 'service:write orders*'") });
   expect((await dister("service rm orders", created.out.trim())).code).toBe(0);
+});
+
+describe("a change between a read and a write", () => {
+  /** Runs a line through a relay, which lets another writer go first when the command's write arrives. */
+  async function overtaken(line: string, other: () => Promise<unknown>) {
+    let first: Promise<unknown> | undefined;
+    await using relay = createServer(async (request, response) => {
+      if (request.method !== "GET") first ??= other();
+      await first;
+      const { method, headers } = request;
+      request.pipe(
+        httpRequest(new URL(request.url!, url), { method, headers }, (reply) =>
+          reply.pipe(response.writeHead(reply.statusCode!, reply.headers)),
+        ),
+      );
+    });
+    await once(relay.listen(0, "127.0.0.1"), "listening");
+    return await dister(`${line} --api http://127.0.0.1:${(relay.address() as AddressInfo).port}`);
+  }
+
+  const tagged = (name: string) =>
+    client.services.register({ name, instances: [{ host: "127.0.0.1", port: 1, tags: ["theirs"] }] });
+  const tagsOf = async (name: string) => (await client.services.get(name))!.instances[0]!.tags;
+  const rulesOf = async (name: string) => (await client.roles.list()).find((role) => role.name === name)!.rules;
+
+  test.each(["new", "existing"])("is not overwritten by service add for a %s instance", async (name) => {
+    if (name === "existing") await dister(`service add ${name} 127.0.0.1:1`);
+    const { code, err } = await overtaken(`service add ${name} 127.0.0.1:1 --weight 5`, () => tagged(name));
+    expect([code, err, await tagsOf(name)]).toEqual([8, expect.stringContaining("Run the command again"), ["theirs"]]);
+  });
+
+  test("is not overwritten by an edited copy of service get", async () => {
+    await dister("service add copied 127.0.0.1:1");
+    const path = join(mkdtempSync(join(tmpdir(), "dister-copy-")), "copied.json");
+    onTestFinished(() => rmSync(dirname(path), { recursive: true }));
+    writeFileSync(path, (await dister("service get copied")).out.replace('"weight": 100', '"weight": 5'));
+    await tagged("copied");
+    const { code, err } = await dister(`service add ${path}`);
+    expect([code, err, await tagsOf("copied")]).toEqual([8, expect.stringContaining("changed since"), ["theirs"]]);
+  });
+
+  test("is not overwritten by role set, and is kept by role add", async () => {
+    const theirs = (name: string) => () => client.roles.set({ name, rules: ["observe"] });
+    expect((await overtaken("role set raced checks", theirs("raced"))).code).toBe(8);
+    expect((await overtaken("role add shared checks", theirs("shared"))).code).toBe(0);
+    expect([await rulesOf("raced"), await rulesOf("shared")]).toEqual([["observe"], ["observe", "checks"]]);
+  });
+});
+
+test("role set reports no rule as removed that it has stored in another spelling", async () => {
+  await dister("role set spelled 'kv:read shop/*'");
+  expect(await dister("role set spelled 'kv:read shop/*'")).toMatchObject({ code: 0, err: "" });
 });

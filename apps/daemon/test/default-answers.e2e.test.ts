@@ -76,5 +76,15 @@ test("programs that stop renewing beside a running node leave the answers long b
   const answers = async () => [...(await portsInDns("db")), ...(await portsInDns("orders"))];
   expect(await answers()).toEqual([6, 7]);
   await expect.poll(answers).toEqual([]);
-  expect(cluster.output(0).match(/its node was heard while it was silent/g)).toHaveLength(2);
+  expect(cluster.logs.match(/its node was heard while it was silent/g)).toHaveLength(2);
+});
+
+test("a client node gives the revisions that the servers take, for instances from every interface", async () => {
+  const at = await cluster.add({ Role: "client" });
+  await cluster.ready();
+  await using client = connect({ urls: cluster.url(at) });
+  const { instances } = (await client.services.get("web", { revisions: true }))!;
+  const changed = (weight: number) => ({ name: "web", instances: instances.map((one) => ({ ...one, weight })) });
+  await client.services.register(changed(2));
+  await expect(client.services.register(changed(3))).rejects.toMatchObject({ details: { condition: "revision" } });
 });

@@ -67,6 +67,7 @@ export type {
   PageOptions,
   Pairs,
   ReadOptions,
+  RevisionsOption,
   SetOptions,
   SetResult,
   WriteResult,

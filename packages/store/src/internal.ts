@@ -1,13 +1,15 @@
 /** What only dister's own packages use. It can change in any release. */
 
+export { roleRevision } from "./access/commands.ts";
 export { decodeEntry } from "./apply.ts";
 export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
 export { memberIdByName } from "./backup/restored-instances.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
-export { KEEPING_VERSION } from "./keys/kept-attributes.ts";
+export { HAND_OVER_VERSION } from "./owners/hand-over.ts";
 export { LAST_RESORT_END_VERSION } from "./services/commands.ts";
+export { instanceRevision } from "./services/instance-revisions.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";

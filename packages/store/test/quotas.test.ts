@@ -10,9 +10,10 @@ import {
 } from "@dister/types/internal";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { encodeCommand, type Store, stateHash } from "../src/index.ts";
+import { type Store, stateHash } from "../src/index.ts";
+import { addToken, run } from "./callers.ts";
 import { someNode, someService } from "./check.ts";
-import { commandEntry, open, transfer } from "./harness.ts";
+import { open, transfer } from "./harness.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const set = (key: string, value = "v"): Command => ({ type: "kvSet", pairs: [[key, value]] });
@@ -38,27 +39,6 @@ const lock = (name: string, lease: number, delayMs = 0): TxnOperation => ({
   waits: false,
 });
 const LEASE: Command = { type: "leaseAdd", lease: { ttlMs: 0 } };
-
-/** Applies a command with the token of this name, whose id is its name; by default in one numbered session, and two each second. */
-async function run(
-  store: Store,
-  name: string | undefined,
-  command: Command,
-  { id, timeMs }: { id?: string | undefined; timeMs?: number } = {},
-): Promise<CommandOutcome> {
-  const index = store.applied().index + 1;
-  const token = name === ANONYMOUS ? "" : name;
-  const authorization = token === undefined ? undefined : { token, rulesIndex: store.access().rulesIndex };
-  const requestId = id ?? `s-${name}~${index}~${index}`;
-  const payload = encodeCommand({ requestId, timeMs: timeMs ?? index * 500, wallMs: 0, authorization, command });
-  const [outcome] = await store.apply([{ ...commandEntry(index, command), payload }]);
-  return outcome!;
-}
-
-function addToken(store: Store, name: string, given: { id?: string; quota?: Partial<Amounts>; roles?: string[] } = {}) {
-  const token = { id: name, hash: "h", name, rules: ["admin"], roles: [], expiresMs: 0, ...given } as const;
-  return run(store, undefined, { type: "tokenAdd", token, isFirst: false });
-}
 
 /** A store with the tokens `bank` and `shop`, which has this quota. */
 async function withQuota(quota: Partial<Amounts>, path?: string): Promise<Store> {

@@ -56,7 +56,7 @@ export {
   conflict,
   invariant,
 } from "./base/errors.ts";
-export { drawHexId, hexIdOf, isHexId, LOG_ID_RANDOM_SIZE, NEW_LEASE } from "./base/ids.ts";
+export { drawHexId, hexIdOf, isHexId, LOG_ID_RANDOM_SIZE, NEW_LEASE, NO_REVISION } from "./base/ids.ts";
 export {
   APPLICATION_RIGHTS,
   type ApplicationRight,
@@ -169,6 +169,7 @@ export type {
   InstanceName,
   InstanceSetCommand,
   LastResortEnd,
+  LastResortEndCommand,
   ModeChange,
   PortChange,
   PortStatusCommand,

@@ -1,21 +1,11 @@
 import type { Client, NewToken } from "@dister/client";
-import { isExact } from "@dister/model/access";
 import { DisterError } from "@dister/types";
-import {
-  type AccessRole,
-  type Amounts,
-  isHexId,
-  RESOURCE_NAMES,
-  type Rule,
-  type TokenView,
-} from "@dister/types/internal";
+import { type Amounts, isHexId, RESOURCE_NAMES, type Rule, type TokenView } from "@dister/types/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
 import type { Applications } from "../session/applications.ts";
 import { accumulating, DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
-import type { Connection } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
-import { assertNothingOmitted, goneItems, replaced } from "../session/replacement.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused } from "../terminal/failure.ts";
@@ -23,7 +13,9 @@ import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { listAudit } from "./audit.ts";
-import { ruleNotes } from "./rule-notes.ts";
+import { quotaTexts, readQuota } from "./quotas.ts";
+import { addRules, setRole } from "./role-changes.ts";
+import { ruleNotes, withNotes } from "./rule-notes.ts";
 import { ownersTable } from "./usage-table.ts";
 
 const RULES =
@@ -153,6 +145,13 @@ export function addRole(program: Command, session: Session): void {
       session.write((connection) => setRole(connection, { name, rules, ...options }, session)),
     );
   role
+    .command("add")
+    .description("Add rules to a role, or create it; its other rules and its quota stay")
+    .argument("<name>", "Name of the role")
+    .argument("<rule...>", RULES)
+    .addHelpText("after", examples("dister role add anonymous 'service:read web'"))
+    .action((name: string, rules: Rule[]) => session.write((connection) => addRules(connection, { name, rules })));
+  role
     .command("ls")
     .description("List the roles")
     .addHelpText("after", examples("dister role ls"))
@@ -178,28 +177,6 @@ export function addRole(program: Command, session: Session): void {
     );
 }
 
-/** @throws CommandError if the role has a quota that the options leave out. */
-async function setRole(
-  { client, write }: Connection,
-  { force, ...role }: AccessRole & RoleOptions,
-  session: Session,
-): Promise<Reply> {
-  const old = (await client.roles.list()).find(({ name }) => name === role.name);
-  const oldQuota = quotaTexts(old ?? {});
-  const isOmitted = role.quota === undefined && oldQuota.length > 0;
-  const omissions = isOmitted ? [{ what: "quota", keep: ["--quota", oldQuota.join(",")] }] : [];
-  if (!force) assertNothingOmitted({ record: `the role ${role.name}`, omissions }, session);
-  const reply = replaced(await client.roles.set(role, write), [
-    ...goneItems("rule", old?.rules ?? [], role.rules),
-    ...goneItems("quota of", Object.keys(old?.quota ?? {}), Object.keys(role.quota ?? {})),
-  ]);
-  if (!role.rules.some(isExact)) return reply;
-  // The new rules may have taken the right to list roles from this very token.
-  const roles = await client.roles.list().catch(() => []);
-  const stored = roles.find(({ name }) => name === role.name)?.rules ?? [];
-  return withNotes(reply, await ruleNotes(client, { given: role.rules, stored }));
-}
-
 export function addAudit(program: Command, session: Session): void {
   program
     .command("audit")
@@ -212,29 +189,6 @@ async function createToken(client: Client, name: string, rules: Rule[], options:
   const { roles = [], ttl, quota } = options;
   const token = await client.tokens.create({ name, rules, roles, ...(quota && { quota }), ...(ttl && { ttlMs: ttl }) });
   return withNotes(created(token), await ruleNotes(client, { given: rules, stored: token.rules }));
-}
-
-function withNotes(reply: Reply, notes: readonly string[]): Reply {
-  return notes.length === 0 ? reply : { ...reply, note: [reply.note ?? [], notes].flat().join("\n") };
-}
-
-/** Parses one `--quota` option, and merges it with earlier ones. The node validates the ranges of the amounts. */
-function readQuota(text: string, earlier: Partial<Amounts> | undefined): Partial<Amounts> {
-  const entries = readList(text).map((part) => {
-    const [, name, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
-    const resource = RESOURCE_NAMES.find((one) => one === name);
-    if (resource === undefined || (unit !== "" && !/bytes$/i.test(resource))) {
-      throw new InvalidArgumentError(
-        `expected RESOURCE=INTEGER, for bytes optionally with KiB, MiB, or GiB; resources: ${RESOURCE_NAMES.join(", ")}`,
-      );
-    }
-    return [resource, Number(digits) * 1_024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit)];
-  });
-  return { ...earlier, ...Object.fromEntries(entries) };
-}
-
-function quotaTexts({ quota = {} }: { readonly quota?: Partial<Amounts> }): string[] {
-  return Object.entries(quota).map(([resource, amount]) => `${resource}=${amount}`);
 }
 
 /** Returns the reply for a new token. Only the secret goes to standard output, so that it can be redirected to a file. */

@@ -26,7 +26,7 @@ export function addOwner(program: Command, session: Session): void {
     );
   owner
     .command("rm")
-    .description("Delete the keys, instances, leases, and locks of an owner")
+    .description("Delete the keys, instances, leases, and locks of an owner; what another name has written last stays")
     .argument("<name>", "Name of the owner; revoke its tokens first")
     .option("--dry-run", "Only show what the owner holds")
     .option("-y, --yes", "Do not ask for confirmation")
@@ -40,7 +40,8 @@ export function addOwner(program: Command, session: Session): void {
           await confirm(`${text}\nDelete all of it, with the earlier versions of its keys?`, session.io);
         }
         const data = await client.owners.remove({ name }, { timeoutMs });
-        const isEmpty = data.keys.count + data.instances.count + data.locks.count + data.leases === 0;
+        const isEmpty =
+          data.keys.count + data.instances.count + data.locks.count + data.leases + (data.kept?.count ?? 0) === 0;
         // Add a note if nothing was deleted. That is no error, because the command may be a repetition, but the name may also be
         // mistyped.
         return {
@@ -52,10 +53,12 @@ export function addOwner(program: Command, session: Session): void {
     );
 }
 
-function holdingsText(heading: string, { keys, instances, locks, leases }: OwnerHoldings): string {
-  const lines = Object.entries({ key: keys, instance: instances, lock: locks }).map(([noun, { count, first }]) => {
-    const names = count === 0 ? "" : `: ${first.join(", ")}${count > first.length ? ", …" : ""}`;
-    return printable(countText(count, noun) + names);
-  });
-  return [`${heading}:`, ...lines, countText(leases, "lease")].join("\n  ");
+function holdingsText(heading: string, { keys, instances, locks, leases, kept }: OwnerHoldings): string {
+  const names = ({ count, first }: typeof keys): string =>
+    count === 0 ? "" : printable(`: ${first.join(", ")}${count > first.length ? ", …" : ""}`);
+  const lines = Object.entries({ key: keys, instance: instances, lock: locks }).map(
+    ([noun, held]) => countText(held.count, noun) + names(held),
+  );
+  const keptLine = kept?.count ? `\nkept, because another name has written them last${names(kept)}` : "";
+  return [`${heading}:`, ...lines, countText(leases, "lease")].join("\n  ") + keptLine;
 }

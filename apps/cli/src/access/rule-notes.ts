@@ -4,6 +4,7 @@ import type { Client } from "@dister/client";
 import { asPrefix, isExact } from "@dister/model/access";
 import { isDisterError } from "@dister/types";
 import type { Rule } from "@dister/types/internal";
+import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 
 /**
@@ -24,6 +25,10 @@ export async function ruleNotes(
     return `'${rule}' is for exactly that name, which does not exist. To cover ${names[0]}, write '${asPrefix(rule)}'`;
   });
   return (await Promise.all(notes)).flat().map(printable);
+}
+
+export function withNotes(reply: Reply, notes: readonly string[]): Reply {
+  return notes.length === 0 ? reply : { ...reply, note: [reply.note ?? [], notes].flat().join("\n") };
 }
 
 /** Returns names that begin with a prefix, in the order in which the prefix itself would come first. */

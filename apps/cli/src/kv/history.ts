@@ -6,7 +6,7 @@ import { formatTable, shortened } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { coloredDifference, shownDifference } from "./difference.ts";
 import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
-import { keyNotFound } from "./kv.ts";
+import { keyNotFound, setKeeping } from "./kv.ts";
 
 const SHOWN_CHARACTERS = 60;
 
@@ -25,9 +25,14 @@ export async function showHistory(client: Client, key: string, flag: ShowFlag): 
   // A version records only when it was replaced. That is also the time at which the next version was written.
   const times = new Map(versions.map(({ untilIndex, until }) => [untilIndex, until]));
   const deletions = [...times.keys()].filter((index) => !records.some(({ modifyIndex }) => modifyIndex === index));
-  const fields = (["author", "message"] as const).filter((field) => records.some((record) => field in record));
   const written = records.map((record): Row => ({ ...record, value: shownText(record, flag, records) }));
-  const rows = [...written, ...deletions.map((modifyIndex): Row => ({ modifyIndex, value: "(deleted)" }))]
+  const deleted = deletions.map((modifyIndex): Row => {
+    const author = versions.find(({ untilIndex }) => untilIndex === modifyIndex)!.deletedBy;
+    return { modifyIndex, value: "(deleted)", ...(author && { author }) };
+  });
+  const all = [...written, ...deleted];
+  const fields = (["author", "message"] as const).filter((field) => all.some((row) => field in row));
+  const rows = all
     .sort((a, b) => b.modifyIndex - a.modifyIndex)
     .map((row) => [
       String(row.modifyIndex),
@@ -59,11 +64,10 @@ export async function showDifference(
 /** Writes an earlier value again, with the present lease, unless the key has changed in the meantime. */
 export async function rollBack(client: Client, { key, index, ...write }: Version & SetOptions): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
-  const { value, flags, modifyIndex } = versionAt(versions, key, index);
+  const { value, flags = "0", modifyIndex } = versionAt(versions, key, index);
   const { message = `rollback to index ${modifyIndex}` } = write;
-  const condition =
-    current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex, lease: current.lease };
-  return done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
+  const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
+  return done(await setKeeping(client, { key, value, ...write, ...condition, flags, message }));
 }
 
 async function readHistory(client: Client, key: string): Promise<KeyHistory> {

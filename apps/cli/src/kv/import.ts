@@ -4,6 +4,7 @@ import { isReservedKey } from "@dister/model/keys";
 import { countText } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import { conflict } from "@dister/types/internal";
+import { withoutField } from "../session/older-nodes.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -170,20 +171,30 @@ function changeText({ type, key, before, after }: Change, { showValues }: ShowFl
   return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
 }
 
+function writeBatch(client: Client, batch: Batch) {
+  const plain = (operation: Operation): Operation => {
+    if (operation.op !== "put") return operation;
+    const { keep: _keep, ...put } = operation;
+    return put;
+  };
+  return client.txn(batch).catch(withoutField("keep", () => client.txn({ ...batch, then: batch.then.map(plain) })));
+}
+
 function batchesOf({ changes, unchanged }: Plan, { message }: Pick<ImportOptions, "message">): Batch[] {
   const batches: Batch[] = [];
   let batchBytes = Number.POSITIVE_INFINITY;
   for (const { key, before, after } of changes) {
     const condition = { key, modifyIndex: before?.modifyIndex ?? 0 };
     const flags = after?.flags ?? before?.flags ?? "0";
+    const keep = (before?.lease ?? before?.lockIndex) !== undefined;
     const operation: Operation = after
       ? {
           op: "put",
           key,
           value: after.value,
           message,
-          ...(flags !== "0" && { flags }),
-          ...(before?.lease && { lease: before.lease }),
+          ...((flags !== "0" || keep) && { flags }),
+          ...(keep && { keep }),
         }
       : { op: "delete", key };
     const bytes = Buffer.byteLength(JSON.stringify([condition, "value" in operation ? encoded(operation) : operation]));
@@ -212,7 +223,7 @@ async function writeBatches(client: Client, batches: readonly Batch[], io: Io): 
   let written = 0;
   try {
     for (const batch of batches) {
-      const { succeeded } = await repeatable(client.txn(batch));
+      const { succeeded } = await repeatable(writeBatch(client, batch));
       const reason = "a key was changed during the import; repeat the import to see the new difference";
       if (!succeeded) throw conflict("ifModifyIndex", reason);
       written += batch.then.length;

@@ -1,6 +1,7 @@
 import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
-import { DisterError, isDisterError } from "@dister/types";
+import { DisterError } from "@dister/types";
 import type { Connection } from "../session/connection.ts";
+import { withoutField } from "../session/older-nodes.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
@@ -34,14 +35,15 @@ export async function writeRawValue(client: Client, key: string, { stdout }: Pic
   return EXIT.done;
 }
 
+/** Writes a value, and keeps the lease of its key. That needs no right to the lease. */
+export function setKeeping(client: Client, { key, value, ...options }: Pair & SetOptions) {
+  const set = (more?: SetOptions) => client.kv.set(key, value, { ...options, ...more });
+  return set({ keep: true }).catch(withoutField("keep", set));
+}
+
 /** Changes only the value. After a write with a condition on the key, the text has the number that the next condition takes. */
-export async function setValue(client: Client, { key, value, ...options }: Pair & SetOptions): Promise<Reply> {
-  const data = await client.kv.set(key, value, { ...options, keep: true }).catch((error: unknown) => {
-    // A node of 0.6.0 does not know the option, and has written nothing.
-    if (isDisterError(error, "DISTER_ERR_INVALID") && error.details["field"] === "keep")
-      return client.kv.set(key, value, options);
-    throw error;
-  });
+export async function setValue(client: Client, options: Pair & SetOptions): Promise<Reply> {
+  const data = await setKeeping(client, options);
   const isConditional = options.ifAbsent === true || options.ifModifyIndex !== undefined;
   return isConditional ? { data, text: `ok, modifyIndex ${data.modifyIndex}` } : done(data);
 }

@@ -3,12 +3,14 @@
 import type { CheckDefinition, Client, Instance, InstanceDefinition } from "@dister/client";
 import { commandLine, formatDuration } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
-import { CHECK_TYPE_NAMES, CHECK_TYPES, joinMeta, joinTags } from "@dister/types/internal";
+import { CHECK_TYPE_NAMES, CHECK_TYPES, joinMeta, joinTags, NO_REVISION } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Connection } from "../session/connection.ts";
-import { assertNothingOmitted, goneItems, type Omission, replaced } from "../session/replacement.ts";
+import { withoutField } from "../session/older-nodes.ts";
+import { assertNothingOmitted, changedMeanwhile, goneItems, type Omission, replaced } from "../session/replacement.ts";
 import type { Session } from "../session/session.ts";
 import { type Reply, warn } from "../terminal/output.ts";
+import { serviceWithRevisions } from "./services.ts";
 
 /** The types of checks that need only the address of the instance. */
 export const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
@@ -17,7 +19,7 @@ export const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) 
 
 const DEFAULT_WEIGHT = 100;
 /** The fields of a stored instance or check that a node sets by itself. */
-const OF_THE_NODE = ["id", "member", "inUse", "state", "lastResort", "since", "loopback"];
+const OF_THE_NODE = ["id", "member", "inUse", "state", "lastResort", "since", "loopback", "revision"];
 
 export interface AddRequest {
   readonly name: string;
@@ -36,12 +38,14 @@ export async function addInstance(
   const { name, instance, force } = request;
   const address = writtenAddress(instance.host, instance.port);
   const id = instance.id ?? address;
-  const old = await registeredInstance(client, { name, id, force }, session);
+  const { old, revision } = await registeredInstance(client, { name, id, force }, session);
   const omissions = old === undefined ? [] : [...omittedFields(old, instance), ...omittedChecks(old, request)];
   const otherWay = `edit the output of "${commandLine("service get", name)}", and pass that file to "dister service add"`;
   if (!force) assertNothingOmitted({ record: `the instance ${id} of ${name}`, omissions, otherWay }, session);
 
-  const result = await client.services.register({ name, instances: [instance] }, write);
+  const register = (more?: InstanceDefinition) =>
+    client.services.register({ name, instances: [{ ...instance, ...more }] }, write);
+  const result = await register({ revision }).catch(withoutField("revision", register)).catch(changedMeanwhile);
   const oldAddress = old?.host === undefined ? address : writtenAddress(old.host, old.port ?? null);
   if (oldAddress !== address) warn(session.io, `this has replaced the instance with the same id at ${oldAddress}`);
   if (old?.state === "draining" || old?.state === "maintenance")
@@ -53,19 +57,20 @@ export async function addInstance(
   ]);
 }
 
-/** Returns undefined if there is none, or if the token may write the service but not read it. */
+/** Returns no revision if the token may write the service but not read it. */
 async function registeredInstance(
   client: Client,
   { name, id, force }: { readonly name: string; readonly id: string; readonly force: boolean },
   { io }: Session,
-): Promise<Instance | undefined> {
+): Promise<{ old?: Instance | undefined; revision?: string | undefined }> {
   try {
-    const service = await client.services.get(name, { consistency: "linearizable" });
-    return service?.instances.find((instance) => instance.id === id);
+    const service = await serviceWithRevisions(client, name, { consistency: "linearizable" });
+    const old = service?.instances.find((instance) => instance.id === id);
+    return { old, revision: old === undefined ? NO_REVISION : old.revision };
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
     if (!force) warn(io, `cannot check whether this drops settings of ${id}, because this token cannot read ${name}`);
-    return undefined;
+    return {};
   }
 }
 

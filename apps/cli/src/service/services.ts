@@ -1,8 +1,16 @@
 import { readFile } from "node:fs/promises";
-import { type Client, ReplyError, type Service, type ServiceDefinition, type WriteOptions } from "@dister/client";
+import {
+  type Client,
+  type ReadOptions,
+  ReplyError,
+  type Service,
+  type ServiceDefinition,
+  type WriteOptions,
+} from "@dister/client";
 import { fromOriginal, originalService } from "@dister/model/original-names";
 import { DisterError } from "@dister/types";
 import { assertNoRepeatedKey } from "../kv/value.ts";
+import { withoutField } from "../session/older-nodes.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";
@@ -24,8 +32,9 @@ export function asOriginal(service: Service): unknown {
   return { ...original, node: [...original.node] };
 }
 
+/** The instances have their revisions, so that an edited copy cannot undo another change. */
 export async function getService(client: Client, name: string, view = asItIs): Promise<Reply> {
-  const { value: service, metadata } = await serviceNamed(client, name);
+  const { value: service, metadata } = await serviceNamed(client, name, { revisions: view === asItIs });
   return withMetadataText(indented(view(service)), metadata);
 }
 
@@ -35,10 +44,21 @@ export function byName(services: readonly Service[], view = asItIs): Readonly<Re
 }
 
 /** Reads the service with this name. @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if there is none. */
-export async function serviceNamed(client: Client, name: string): Promise<WithMetadata<Service>> {
-  const { value, metadata } = await withMetadata((onMetadata) => client.services.get(name, { onMetadata }));
+export async function serviceNamed(
+  client: Client,
+  name: string,
+  { revisions = false } = {},
+): Promise<WithMetadata<Service>> {
+  const { value, metadata } = await withMetadata((onMetadata) =>
+    revisions ? serviceWithRevisions(client, name, { onMetadata }) : client.services.get(name, { onMetadata }),
+  );
   if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
   return { value, metadata };
+}
+
+export function serviceWithRevisions(client: Client, name: string, options: ReadOptions): Promise<Service | undefined> {
+  const get = (more?: { revisions: true }) => client.services.get(name, { ...options, ...more });
+  return get({ revisions: true }).catch(withoutField("revisions", get));
 }
 
 /** Registers the services of a file and removes their other instances. */

@@ -1,7 +1,8 @@
 // The rule for commands that replace a record from their options: an option that is left out drops nothing without `--force`.
-// Such a command refuses instead of merging, so that it never writes back values that have changed since it read them.
+// Such a command writes under the condition that the record is still as it has read it.
 
 import { shellQuoted } from "@dister/model/text";
+import { isDisterError } from "@dister/types";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { done, type Reply } from "../terminal/output.ts";
@@ -36,6 +37,18 @@ export function assertNothingOmitted({ record, omissions, otherWay = "" }: Repla
     "To drop them, add --force.",
   ];
   throw new CommandError("DISTER_ERR_INVALID", lines.map(printable).join("\n"), EXIT.failed);
+}
+
+export function isChangedMeanwhile(error: unknown): boolean {
+  return isDisterError(error, "DISTER_ERR_CONFLICT") && error.details["condition"] === "revision";
+}
+
+/** Throws an error again, with advice for a user who has never seen a revision. */
+export function changedMeanwhile(error: unknown): never {
+  if (isChangedMeanwhile(error))
+    (error as Error).message =
+      "another writer has changed the same record just now, so nothing was changed. Run the command again";
+  throw error;
 }
 
 /** Returns the reply to a replacement, with a note on what the record no longer has. */

@@ -9,7 +9,7 @@ import {
 } from "../connection/caller.ts";
 import { type OwnToken, ownToken } from "../connection/own-token.ts";
 import { assertOptions } from "../connection/settings.ts";
-import type { WriteResult } from "../kv/kv.ts";
+import type { RevisionsOption, WriteResult } from "../kv/kv.ts";
 
 /** Describes a token to create. docs/reference/access.md explains the rules. */
 export interface TokenRequest {
@@ -56,7 +56,7 @@ export interface TokensClient {
 /** Manages roles, which are named lists of rules. All methods need the right `admin`. */
 export interface RolesClient {
   /** Returns all roles. */
-  list(options?: CallOptions): Promise<AccessRole[]>;
+  list(options?: CallOptions & RevisionsOption): Promise<AccessRole[]>;
   /** Creates or replaces a role, also for the tokens that already have it. */
   set(role: AccessRole, options?: WriteOptions): Promise<WriteResult>;
   /**
@@ -104,7 +104,13 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
       remove: (query, options) => caller.call("owner.remove", { query }, options),
     },
     roles: {
-      list: (options) => caller.call("role.list", WHOLE_LIST, options).then(itemsOf),
+      list: (options) =>
+        caller
+          .call("role.list", { query: { ...WHOLE_LIST.query, revisions: options?.revisions } }, options, [
+            ...CALL_OPTIONS,
+            "revisions",
+          ])
+          .then(itemsOf),
       set: (body, options) => caller.call("role.set", { query: { name: body.name }, body }, options),
       remove: (name, options) => caller.call("role.delete", { query: { name } }, options),
     },

@@ -47,8 +47,12 @@ export interface Page {
 export interface KeyHistory {
   /** Null for a deleted key. */
   readonly current: KvRecord | null;
-  /** The earlier versions, newest first, with the log entry and the time (ISO 8601) that replaced or deleted each. */
-  readonly versions: readonly (KvRecord & { readonly untilIndex: number; readonly until: string })[];
+  /** The earlier versions, newest first, with the log entry and the time (ISO 8601) that replaced or deleted each, and the token that deleted it. */
+  readonly versions: readonly (KvRecord & {
+    readonly untilIndex: number;
+    readonly until: string;
+    readonly deletedBy?: string;
+  })[];
 }
 
 /**
@@ -294,4 +298,10 @@ export function ignoreMissingKey(error: unknown): undefined {
 
 function entries(pairs: Pairs<Value>): Iterable<readonly [string, Value]> {
   return Symbol.iterator in pairs ? (pairs as Iterable<readonly [string, Value]>) : Object.entries(pairs);
+}
+
+/** For a record that is read in order to be changed and written back. */
+export interface RevisionsOption {
+  /** Adds the `revision` of each record. A write of that record then fails with `DISTER_ERR_CONFLICT` if another has changed it. */
+  readonly revisions?: boolean | undefined;
 }

@@ -34,6 +34,8 @@ export type Operation =
       readonly lease?: LogId;
       /** Why the value is written. It is stored with this version only. */
       readonly message?: string | undefined;
+      /** The key keeps its lease and its flags, unless others are given. */
+      readonly keep?: true;
       /** Erases all versions of the key, as `kv.purge` does, when the key is deleted or is written without this attribute. */
       readonly autoPurge?: true;
     }

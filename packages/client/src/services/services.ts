@@ -12,7 +12,7 @@ import {
 } from "../connection/caller.ts";
 import { ownToken } from "../connection/own-token.ts";
 import { checkedInteger, checkedName } from "../connection/settings.ts";
-import { READ_OPTIONS, type ReadOptions, type WriteResult } from "../kv/kv.ts";
+import { READ_OPTIONS, type ReadOptions, type RevisionsOption, type WriteResult } from "../kv/kv.ts";
 import type { Service, ServiceChecks, ServiceDefinition } from "./instances.ts";
 
 /** Identifies an instance. */
@@ -80,7 +80,7 @@ export interface ServicesClient {
   /** Returns the services that the token can read. Unlike {@link list}, it needs no right for all services. */
   listReadable(options?: ReadOptions): Promise<Service[]>;
   /** Returns one service, or undefined if it does not exist. */
-  get(name: string, options?: ReadOptions): Promise<Service | undefined>;
+  get(name: string, options?: ReadOptions & RevisionsOption): Promise<Service | undefined>;
   /**
    * Registers instances atomically, and creates their services. Other instances remain, and so do the settings that a definition
    * leaves out. An unchanged instance keeps its state; a new one has its `start` status until its first check result. An instance
@@ -130,9 +130,9 @@ export function servicesClient(caller: Caller): ServicesClient {
       return lists.flat().sort((a, b) => compareText(a.name, b.name));
     },
     async get(name, options = {}) {
-      const query = { name: checkedName(name), consistency: options.consistency };
+      const query = { name: checkedName(name), consistency: options.consistency, revisions: options.revisions };
       try {
-        return await caller.call("service.get", { query }, options, READ_OPTIONS);
+        return await caller.call("service.get", { query }, options, [...READ_OPTIONS, "revisions"]);
       } catch (error) {
         if (isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) return undefined;
         throw error;

@@ -84,7 +84,9 @@ function prefixQuery({ name: prefix, query }: ConsulCall, { backend: { state }, 
       const [first, second] = visible.below(prefix);
       // With several visible parts, use the index of the whole prefix, so that one scan suffices however many rules the caller
       // has.
-      return first === undefined ? 1 : indexes.prefix(second === undefined ? first.name : prefix);
+      if (second !== undefined) return indexes.prefix(prefix);
+      if (first === undefined) return 1;
+      return first.isPrefix ? indexes.prefix(first.name) : indexes.key(first.name);
     },
     reply: (visible) => {
       const keys = state.kvFrozen(prefix);

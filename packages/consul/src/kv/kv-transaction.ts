@@ -50,9 +50,11 @@ async function commit(
   access: BackendCall,
   operations: readonly KvOperation[],
 ): Promise<KvResult | undefined> {
-  const outcome = await access.write({ type: "txn", compare, then: writes, else: [] }).catch((error: unknown) => {
-    if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
-  });
+  const outcome = await access
+    .write({ type: "txn", compare, then: writes, else: [], viaConsul: true })
+    .catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+    });
   if (outcome === undefined) return undefined;
   if (outcome.failed === undefined) {
     const known = (index: number): number => (index === PENDING ? logIdIndex(outcome.logId) : index);

@@ -1,6 +1,7 @@
 /** What a token grants, and under which id its requests are stored. */
 
 export { grantsRights, isExpired, nodeOfToken, rulesOf, storedRequestId } from "./access.ts";
+export { heirOf } from "./heirs.ts";
 export { localNodeKeyPath } from "./local-node-key.ts";
 export {
   type OpenRequest,

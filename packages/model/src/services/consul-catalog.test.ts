@@ -1,7 +1,7 @@
 import { type Member, ROLE, type ServiceInstance } from "@dister/types";
 import { expect, test } from "vitest";
 import { instance, machine, serviceRecord } from "../../test/samples.ts";
-import { CatalogNodes, NODE_CHECKS_SERVICE, nodeInstanceId, unescapedId, weightsOf } from "./consul-catalog.ts";
+import { CatalogNodes, NODE_CHECKS_SERVICE, nodeInstanceId, unescapedId } from "./consul-catalog.ts";
 
 const member = (name: string, role: Member["role"]) =>
   ({ name, role, address: { host: "10.0.0.9", ports: { raft: 7, repl: 8, api: 9 } } }) as Member;
@@ -63,11 +63,4 @@ test("the service consul lists only the servers, with their Raft ports", () => {
 test("a name with a space and its escaped form get different ids", () => {
   expect(["A b", "a%20b"].map(nodeInstanceId)).toEqual(["a%20b", "a%2520b"]);
   expect(["a%20b", "a%2520b", "a%40b%"].map(unescapedId)).toEqual(["a b", "a%20b", "a@b%"]);
-});
-
-test.each([
-  [3, 3],
-  [undefined, 100],
-])("the warning weight %s counts as %i", (warningWeight, warning) => {
-  expect(weightsOf(instance({ consul: { warningWeight } }))).toEqual({ passing: 100, warning });
 });

@@ -1,8 +1,11 @@
+import { commandStateVersion } from "@dister/store/internal";
 import { type Command, type CommandOutcome, isDisterError, type LogId, type StateReader } from "@dister/types";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { Reads } from "../gateway/reads.ts";
+import type { HasStateVersion } from "../gateway/state-version.ts";
 import type { RequestAuth } from "./request-auth.ts";
+import { withoutFieldsOfVersion6 } from "./version-5-commands.ts";
 
 /** The request on whose behalf a command is written, such as a `Call`. */
 export interface WriteSource {
@@ -17,6 +20,7 @@ interface WritesParts {
   readonly member: MemberState<{ readonly gateway: Gateway }>;
   readonly state: StateReader;
   readonly reads: Pick<Reads, "ready">;
+  readonly hasStateVersion: HasStateVersion;
   /** Adds to a command what depends on the machine that it came from. The address is empty for a write of the node itself. */
   readonly locate: (command: Command, address: string) => Command;
 }
@@ -35,8 +39,10 @@ export class Writes {
    * @param source - absent for a write of the node itself, which needs no rights.
    * @throws DisterError as {@link Gateway.write}: every error except `DISTER_ERR_UNKNOWN_OUTCOME` guarantees that nothing was written.
    */
-  async write(command: Command, source?: WriteSource): Promise<CommandOutcome> {
-    const { member, locate } = this.#parts;
+  async write(given: Command, source?: WriteSource): Promise<CommandOutcome> {
+    const { member, locate, hasStateVersion } = this.#parts;
+    const isTooEarly = commandStateVersion(given) === 6 && !(await hasStateVersion(6));
+    const command = isTooEarly ? withoutFieldsOfVersion6(given) : given;
     if (source === undefined) return member.services.gateway.write(locate(command, ""));
     let outcome: CommandOutcome;
     try {

@@ -81,7 +81,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const reads = new Reads({ state, member });
   const members = () => member.current?.raft.membership.members ?? [];
   const locate = loopbackLocator(self.id, members, options.checks?.loopbackNames);
-  const writes = new Writes({ member, state, reads, locate });
+  const hasStateVersion = stateVersionCheck(() => member.current?.raft.membership, reads);
+  const writes = new Writes({ member, state, reads, locate, hasStateVersion });
   const recentAudit = new RecentAudit();
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
@@ -100,14 +101,13 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     isRestarted: log.lastIndex() > 0,
   });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
-  const hasStateVersion = stateVersionCheck(() => member.current?.raft.membership, reads);
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const { requiresTokens } = options.api;
   const { group } = identity.current;
   const serviceReads = memberServiceReads(state, reads);
   const handlers: Handlers = {
-    ...keyHandlers({ state, reads, writes, watches, hasStateVersion }),
+    ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, writes, claims, member, peers, clock }),
@@ -117,7 +117,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...tokenHandlers({ members, hasStateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
-    ...ownerHandlers({ state, reads, writes }),
+    ...ownerHandlers({ state, reads, writes, hasStateVersion }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };

@@ -8,17 +8,25 @@ import {
 } from "@dister/model/access";
 import { compareText } from "@dister/model/collections";
 import { LIMITS } from "@dister/types";
-import { type Access, type AccessCommand, ANONYMOUS, type Authorization, type Token } from "@dister/types/internal";
-import { encode, flag } from "../codec/codec.ts";
-import { list, struct } from "../codec/composite.ts";
+import {
+  type Access,
+  type AccessCommand,
+  ANONYMOUS,
+  type Authorization,
+  type StoredRole,
+  type Token,
+} from "@dister/types/internal";
+import { encode, flag, text } from "../codec/codec.ts";
+import { list, optional, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
+import { assertRevision, REVISIONS_VERSION, type Revised, revisionOf } from "../core/revisions.ts";
 import { type NamesState, nameConflict } from "./node-names.ts";
 import {
   type AccessState,
   AUTHORITY,
   getAccess,
-  ROLE,
+  ROLE_FIELDS,
   ROLES,
   setAccess,
   TOKEN,
@@ -59,11 +67,15 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   roleSet: {
     tag: 13,
-    since: ({ role }) => versionOfRules(role),
-    codec: struct({ role: ROLE }),
+    since: ({ role }) => (role.revision === undefined ? versionOfRules(role) : REVISIONS_VERSION),
+    codec: struct({
+      role: struct<StoredRole & { revision?: string }>({ ...ROLE_FIELDS, revision: optional(text(1, 20)) }),
+    }),
     grows: "nothing",
-    apply({ role }, context) {
-      setRoles(context, new Map(getAccess(context.state).roles).set(role.name, role));
+    apply({ role: { revision, ...role } }, context) {
+      const { roles } = getAccess(context.state);
+      if (revision !== undefined) assertRevision(revision, revised(role.name, roles.get(role.name)), role);
+      setRoles(context, new Map(roles).set(role.name, role));
       return 1;
     },
   },
@@ -159,6 +171,14 @@ function changeTokens({ state }: Context, { added = [], deleted = [] }: { added?
 }
 
 /** @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`. */
+export function roleRevision(role: StoredRole): string {
+  return revisionOf(revised(role.name, role));
+}
+
+function revised(name: string, content: StoredRole | undefined): Revised {
+  return { name: `the role ${name}`, content };
+}
+
 function setRoles({ state }: Context, roles: Access["roles"]): void {
   const tokens = [...state.tokens.values()];
   assertRolesExist(tokens, { roles });

@@ -11,7 +11,7 @@ import {
 } from "@dister/types/internal";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, choice, convert, encode, flag, text, uint } from "../codec/codec.ts";
-import { list, optional, struct } from "../codec/composite.ts";
+import { type Fields, list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
@@ -68,7 +68,8 @@ export const AUTHORITY: Codec<Authority> = struct<Authority>({
   bridge: text(0, PEM_BYTES_MAX),
 });
 
-export const ROLE: Codec<StoredRole> = struct<StoredRole>({ name: NAME, rules: RULES, quota: QUOTA });
+export const ROLE_FIELDS: Fields<StoredRole> = { name: NAME, rules: RULES, quota: QUOTA };
+const ROLE = struct<StoredRole>(ROLE_FIELDS);
 
 /** Stores only the values, because each role contains its name. */
 export const ROLES: Codec<Access["roles"]> = convert(list(ROLE, LIMITS.rolesBytesMax), {

@@ -61,6 +61,11 @@ export class Ledger {
     return Math.min(this.#overrides(owner)?.[resource] ?? DEFAULT_QUOTA[resource], TOTALS[resource]);
   }
 
+  /** Whether a token or a role of an owner names a resource in its quota. */
+  hasOwnQuota(owner: Owner, resource: Resource): boolean {
+    return owner !== undefined && this.#overrides(owner)?.[resource] !== undefined;
+  }
+
   usage(owner: Owner): OwnerUsage {
     const quota = byResource((resource) => this.quota(owner, resource));
     return { owner: owner ?? null, used: { ...this.used(owner) }, quota };

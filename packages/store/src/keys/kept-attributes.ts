@@ -27,6 +27,6 @@ export function withKeptAttributes<Put extends Keepable & Pick<PutOperation, "ke
     const reason = `key '${put.key}' is a lock that a session holds, so it cannot get another lease or a TTL`;
     throw conflict("unlocked", reason, { key: put.key });
   }
-  const kept = { ...(lease && { lease }), ...(isHeld && { lockIndex }), ...(put.keeps && flags && { flags }) };
+  const kept = { ...(lease && { lease }), ...(lockIndex && { lockIndex }), ...(put.keeps && flags && { flags }) };
   return { ...kept, ...put };
 }

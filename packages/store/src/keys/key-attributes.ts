@@ -9,7 +9,7 @@ import { KEY, NAME } from "../core/fields.ts";
 export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value" | "message" | "keeps">;
 
 /** All optional fields of a key. */
-export type KeyAttributes = Pick<KvRecord, keyof GivenAttributes | "owner" | "author" | "message">;
+export type KeyAttributes = Pick<KvRecord, keyof GivenAttributes | "owner" | "author" | "message" | "viaConsul">;
 
 /** A value as text or as bytes in base64, which is longer by a third; see {@link checkValueSize}. */
 export const VALUE: Codec<string> = text(0, 4 * Math.ceil(LIMITS.valueBytesMax / 3));
@@ -33,25 +33,27 @@ const ATTRIBUTE_FIELDS: Fields<KeyAttributes> = {
   author: optional(NAME),
   message: optional(MESSAGE),
   autoPurge: optional(constant(true)),
+  viaConsul: optional(constant(true)),
 };
 
 export const ATTRIBUTES: Codec<KeyAttributes> = struct<KeyAttributes>(ATTRIBUTE_FIELDS);
 
-export const KV_RECORD: Codec<KvRecord> = refine(
-  struct<KvRecord>({
-    key: KEY,
-    value: VALUE,
-    createIndex: uint(),
-    modifyIndex: uint(),
-    version: uint(),
-    ...ATTRIBUTE_FIELDS,
-  }),
-  checkValueSize,
-);
+export const RECORD_FIELDS: Fields<KvRecord> = {
+  key: KEY,
+  value: VALUE,
+  createIndex: uint(),
+  modifyIndex: uint(),
+  version: uint(),
+  ...ATTRIBUTE_FIELDS,
+};
+
+export const KV_RECORD: Codec<KvRecord> = refine(struct<KvRecord>(RECORD_FIELDS), checkValueSize);
 
 export function hasAttributes(attributes: KeyAttributes): boolean {
-  const { lease, encoding, flags, lockIndex, owner, author, message, autoPurge } = attributes;
-  return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message ?? autoPurge) !== undefined;
+  const { lease, encoding, flags, lockIndex, owner, author, message, autoPurge, viaConsul } = attributes;
+  return (
+    (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message ?? autoPurge ?? viaConsul) !== undefined
+  );
 }
 
 /** Checks the size of a value. For a base64 value, the decoded bytes count. @throws InvalidValue */

@@ -1,13 +1,14 @@
 import type { KvRecord, LogId } from "@dister/types";
-import type { PutOperation } from "@dister/types/internal";
+import type { PutOperation, TxnCommand } from "@dister/types/internal";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";
 import { withKeptAttributes } from "./kept-attributes.ts";
+import { becomesVersion, isHistoryDiscreet } from "./kept-versions.ts";
 import type { GivenAttributes } from "./key-attributes.ts";
 import { keyBytes } from "./key-block.ts";
 import type { KeyTable } from "./key-table.ts";
-import type { KeyVersions } from "./key-versions.ts";
+import type { KeyVersions, SavedVersion } from "./key-versions.ts";
 
 /** The part of the state with the keys. */
 export interface KeysState extends LedgerState {
@@ -22,7 +23,8 @@ export interface KeysState extends LedgerState {
   readonly requests: { eraseResults(key: string): void };
 }
 
-type Context = ApplyContext<KeysState>;
+/** `viaConsul` is set for a write through Consul's API. */
+type Context = ApplyContext<KeysState> & Pick<TxnCommand, "viaConsul">;
 
 /**
  * Writes a key with the given attributes, and those that it keeps. The caller becomes the key's author. An existing owner is kept; a key without
@@ -49,6 +51,7 @@ export function putKey(
   if (caller) record.author = caller;
   if (message) record.message = message;
   if (autoPurge) record.autoPurge = autoPurge;
+  if (context.viaConsul) record.viaConsul = true;
   state.ledger.add(owner, "bytes", keyBytes(record));
   if (previous === undefined) state.versions.setDeleted(key, false);
   else retire(context, previous);
@@ -77,13 +80,16 @@ export function demandKey(demand: Demand, previous: PlannedKey | undefined, next
  * @returns the number of keys that existed.
  */
 export function deleteKeys(context: Context, keys: readonly string[], isExpiry = false): number {
-  const { state, events } = context;
+  const { state, events, caller } = context;
+  const isDiscreet = isHistoryDiscreet(state.membership);
   let deleted = 0;
   for (const key of keys) {
     const previous = state.keys.get(key);
     if (previous === undefined) continue;
-    retire(context, previous);
+    const isLeased = isDiscreet && previous.lease !== undefined;
+    retire(context, isDiscreet && caller ? { ...previous, deletedBy: caller } : previous, !isLeased);
     state.keys.delete(key);
+    if (isDiscreet) state.versions.removeLeased(key);
     state.versions.setDeleted(key, true);
     const event = { type: "kv", logId: state.appliedLogId, key, record: null, previous } as const;
     events.push(isExpiry ? { ...event, isExpiry } : event);
@@ -104,9 +110,11 @@ export function purgeKey({ state }: Context, key: string): number {
 }
 
 /** Moves a record that is being replaced or deleted to the key's earlier versions, and detaches it from its lease. */
-function retire({ state, wallMs }: Context, record: KvRecord): void {
+function retire(context: Context, record: SavedVersion["record"], mayBeKept = true): void {
+  const { state, wallMs } = context;
   state.ledger.add(record.owner, "bytes", -keyBytes(record));
-  state.versions.add(record, state.applied.index, wallMs);
+  if (mayBeKept && becomesVersion(record, context, state.ledger))
+    state.versions.add(record, state.applied.index, wallMs);
   if (record.lease !== undefined) state.leasedKeys.delete(record.lease, record.key);
 }
 

@@ -4,7 +4,7 @@ import { RowMap, type Rows } from "../core/row-map.ts";
 
 /** An earlier version of a key: its record, and the index and time of the log entry that replaced or deleted it. */
 export interface SavedVersion extends Pick<KeyVersion, "untilIndex" | "untilMs"> {
-  readonly record: KvRecord;
+  readonly record: KvRecord & Pick<KeyVersion, "deletedBy">;
 }
 
 interface Version extends SavedVersion {
@@ -59,7 +59,7 @@ export class KeyVersions {
    * Keeps a key's record, which was just replaced or deleted, as an earlier version. Evicts older versions that exceed the
    * limits.
    */
-  add(record: KvRecord, untilIndex: number, untilMs: number): void {
+  add(record: SavedVersion["record"], untilIndex: number, untilMs: number): void {
     const version = newVersion({ record, untilIndex, untilMs });
     const versions = this.#byKey.get(record.key)?.concat(version) ?? [version];
     this.#link(version);
@@ -103,6 +103,26 @@ export class KeyVersions {
     return versions.length;
   }
 
+  /** Removes the versions of a key that had a lease. */
+  removeLeased(key: string): void {
+    for (const version of this.#byKey.get(key) ?? []) if (version.record.lease !== undefined) this.#remove(version);
+  }
+
+  /** Gives an owner's versions of existing keys to other owners. @param heirs - the new owner of each key. */
+  handOver(owner: Owner, heirs: ReadonlyMap<string, string>): void {
+    for (const [key, heir] of heirs) {
+      const versions = this.#byKey.get(key)?.map((old) => {
+        if (old.record.owner !== owner) return old;
+        const version = newVersion({ ...old, record: { ...old.record, owner: heir } });
+        this.#unlink(old);
+        this.#link(version);
+        return version;
+      });
+      if (versions !== undefined) this.#byKey.set(key, versions);
+    }
+    for (const heir of new Set(heirs.values())) this.#sortChain(heir);
+  }
+
   /** Adds the saved versions of a key, at least one; {@link restored} must follow. */
   restore(versions: readonly SavedVersion[]): void {
     this.#byKey.set(versions[0]!.record.key, versions.map(newVersion));
@@ -140,6 +160,20 @@ export class KeyVersions {
       for (const version of versions) this.#remove(version);
     }
     return true;
+  }
+
+  /** Brings an owner's versions into the order of their age, which is also their order after a restart. */
+  #sortChain(owner: Owner): void {
+    const chain = this.#byOwner.get(owner);
+    if (chain === undefined) return;
+    const versions: Version[] = [];
+    for (let version = chain.oldest; version !== undefined; version = version.newer) versions.push(version);
+    for (const [at, version] of versions.sort((a, b) => a.untilIndex - b.untilIndex).entries()) {
+      version.older = versions[at - 1];
+      version.newer = versions[at + 1];
+    }
+    chain.oldest = versions[0];
+    chain.newest = versions.at(-1);
   }
 
   #mark(version: Version, isDeleted: boolean): void {

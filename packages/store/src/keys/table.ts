@@ -2,11 +2,11 @@ import { mapLazily } from "@dister/model/collections";
 import { type KvRecord, LIMITS } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
 import { encode, refine, uint } from "../codec/codec.ts";
-import { list, struct } from "../codec/composite.ts";
-import { assertLeaseRestored, type LeaseIds } from "../core/fields.ts";
+import { list, optional, struct } from "../codec/composite.ts";
+import { assertLeaseRestored, type LeaseIds, NAME } from "../core/fields.ts";
 import { messageBytes } from "../core/ledger.ts";
 import { defineTable, type Table } from "../core/table.ts";
-import { KV_RECORD } from "./key-attributes.ts";
+import { checkValueSize, KV_RECORD, RECORD_FIELDS } from "./key-attributes.ts";
 import { keyBytes } from "./key-block.ts";
 import type { KeysState } from "./key-changes.ts";
 import { rangeOf } from "./key-range.ts";
@@ -46,7 +46,12 @@ export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
     createIndex >= 1 && createIndex <= modifyIndex && modifyIndex <= position.index && version >= 1,
 };
 
-const VERSION = struct<SavedVersion>({ record: KV_RECORD, untilIndex: uint(), untilMs: uint() });
+const EARLIER_RECORD = struct<SavedVersion["record"]>({ ...RECORD_FIELDS, deletedBy: optional(NAME) });
+const VERSION = struct<SavedVersion>({
+  record: refine(EARLIER_RECORD, checkValueSize),
+  untilIndex: uint(),
+  untilMs: uint(),
+});
 
 /** The table of earlier versions. Each row contains the versions of one key, oldest first. */
 export const VERSION_TABLE: Table<KeysState, readonly SavedVersion[]> = defineTable({

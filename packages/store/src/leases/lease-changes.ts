@@ -92,7 +92,7 @@ function releaseKeysAndLocks(context: Context, lease: Lease, isExpiry: boolean):
   for (const key of state.leasedKeys.of(id).sort(compareText)) {
     if (keepsKeys) {
       const { lease: _ended, ...record } = state.keys.get(key)!;
-      putKey(context, record);
+      putKey({ ...context, viaConsul: record.viaConsul }, record);
     } else deleteKeys(context, [key], isExpiry);
     if (lockDelayMs) lockChanged(context, key, state.locks.delay(key, state.logTimeMs + lockDelayMs, lease.owner));
   }

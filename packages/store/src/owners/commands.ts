@@ -10,6 +10,7 @@ import { dependentCount, endLeases, type LeasesState, lockChanged } from "../lea
 import { deleteMachine } from "../machines/commands.ts";
 import type { RequestIds } from "../requests/request-ids.ts";
 import { deleteInstances, deleteServices } from "../services/apply-services.ts";
+import { handOverKeys, handOverServices } from "./hand-over.ts";
 
 type OwnersState = LeasesState & { readonly requests: RequestIds };
 type Context = ApplyContext<OwnersState>;
@@ -27,6 +28,7 @@ const STEP_MACHINES = 20;
  * because a step can leave records behind that a later step removes.
  */
 const STEPS = [
+  ({ state }: Context, owner: string) => handOverServices(state, owner),
   endSomeLeases,
   endSomeDelays,
   deleteSomeInstances,
@@ -43,6 +45,7 @@ export const OWNER_COMMANDS: CommandDefinitions<OwnerRemoveCommand["type"], Owne
     grows: "nothing",
     apply({ owner, keys }, context) {
       const isOwn = (key: string): boolean => context.state.keys.get(key)?.owner === owner;
+      handOverKeys(context.state, owner, keys);
       if (keys.length > 0) return deleteKeys(context, keys.filter(isOwn));
       return STEPS.reduce((changed, step) => changed || step(context, owner), 0);
     },

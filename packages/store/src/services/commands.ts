@@ -16,6 +16,7 @@ import { type Codec, choice, constant, convert, refine, text, uint } from "../co
 import { list, optional, struct } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
+import { REVISIONS_VERSION } from "../core/revisions.ts";
 import { changeInstances, deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
 import { definitionJson, parseDefinition, SETTINGS } from "./definition.ts";
 import { withoutLastResort, withPortFailure } from "./instance-changes.ts";
@@ -71,6 +72,7 @@ const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE
 export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], ServicesState> = {
   serviceSet: {
     tag: 3,
+    since: versionOfServices,
     codec: struct({ services: SERVICES }),
     grows: "services",
     apply: ({ services }, context) => setServices(context, services),
@@ -109,6 +111,7 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
   },
   instanceSet: {
     tag: 6,
+    since: versionOfServices,
     codec: struct({ services: SERVICES, ifLease: optional(uint()) }),
     grows: "services",
     apply: (command, context) => setInstances(context, command),
@@ -126,3 +129,8 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
     apply: ({ changes }, context) => setModes(context, changes),
   },
 };
+
+function versionOfServices({ services }: { readonly services: readonly ServiceSpec[] }): number {
+  const isConditional = services.some(({ instances }) => instances.some(({ revision }) => revision !== undefined));
+  return isConditional ? REVISIONS_VERSION : 1;
+}

@@ -137,6 +137,7 @@ const INSTANCE = object<InstanceConfig>(
     member: text,
     agent: text,
     machine: text,
+    revision: text,
     consul: CONSUL,
     file: object<FileSource>({ names: list(text), digest: text, checks: list(text) }, ["names", "digest"]),
   },

@@ -5,6 +5,7 @@ import { conflict, Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { afterEvent } from "./health.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
+import { assertInstanceRevision } from "./instance-revisions.ts";
 import { onItsMachine } from "./on-its-machine.ts";
 import { type Context, ServiceEdit } from "./service-edit.ts";
 import { countInstance, countService, type StoredService } from "./services.ts";
@@ -87,7 +88,11 @@ class Registration {
   add({ instances, ...given }: ServiceSpec): void {
     if (instances.length === 0) this.#assertSpelling(given.name);
     const settings = { ...this.#settings, ...given };
-    for (const config of instances) {
+    for (const conditional of instances) {
+      // A copy of a service that no longer exists, or never has in this cluster, creates it.
+      if (this.#old !== undefined)
+        assertInstanceRevision(given.name, conditional, this.#old.instances.get(conditional.id));
+      const { revision: _revision, ...config } = conditional;
       const replaced = this.#replaced(config.id);
       const old = replaced?.instance ?? this.#old?.instances.get(config.id);
       const position = replaced?.instance.position ?? this.#nextPosition++;

@@ -25,10 +25,11 @@ export function applyTxn(command: Omit<TxnCommand, "type">, context: Context): O
   const isImplicit = operations.some((operation) => "lease" in operation && operation.lease === NEW_LEASE);
   if (ttlMs !== undefined) addLease(context, { ttlMs, ...(isImplicit && { isImplicit }) });
   let changed = ttlMs === undefined ? 0 : 1;
+  const changeContext = command.viaConsul ? { ...context, viaConsul: true } : context;
   const records: (KvRecord | null)[] = [];
   for (const operation of operations) {
     if (operation.type === "get") records.push(state.keys.get(operation.key) ?? null);
-    else changed += change(context, operation);
+    else changed += change(changeContext, operation);
   }
   return { changed, ...(failed < 0 ? {} : { failed }), ...(records.length === 0 ? {} : { records }) };
 }

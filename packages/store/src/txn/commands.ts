@@ -6,6 +6,7 @@ import { list, optional, struct, union, type Variant } from "../codec/composite.
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
 import { KEEPING_VERSION } from "../keys/kept-attributes.ts";
+import { DISCREET_HISTORY_VERSION } from "../keys/kept-versions.ts";
 import { checkValueSize, GIVEN_ATTRIBUTES, MESSAGE, VALUE } from "../keys/key-attributes.ts";
 import type { LeasesState } from "../leases/lease-changes.ts";
 import { CLAIM_OPTIONS } from "../leases/table.ts";
@@ -75,14 +76,17 @@ const TTL = refine(uint(LIMITS.leaseTtlMsMax), (ttlMs) => {
 export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
   txn: {
     tag: 9,
-    since: (command) =>
-      [...command.then, ...command.else].some((operation) => "keeps" in operation) ? KEEPING_VERSION : 1,
+    since(command) {
+      if (command.viaConsul) return DISCREET_HISTORY_VERSION;
+      return [...command.then, ...command.else].some((operation) => "keeps" in operation) ? KEEPING_VERSION : 1;
+    },
     codec: struct({
       // A conditional write needs up to two comparisons for each key, and one for its fencing token.
       compare: list(COMPARISON, 2 * LIMITS.keysPerWriteMax + 1),
       then: OPERATIONS,
       else: OPERATIONS,
       ttlMs: optional(TTL),
+      viaConsul: optional(constant(true)),
     }),
     grows: (command) => (hasOperation(command, "put") ? "keys" : "nothing"),
     returnsRecords: (command) => hasOperation(command, "get"),

@@ -8,7 +8,7 @@ export type AccessCommand =
    */
   | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }
   | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
-  | { readonly type: "roleSet"; readonly role: StoredRole }
+  | { readonly type: "roleSet"; readonly role: StoredRole & { readonly revision?: string } }
   /** Deletes roles. Rejected while a token has one of them. */
   | { readonly type: "roleDelete"; readonly names: readonly string[] }
   /**

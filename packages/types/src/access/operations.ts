@@ -1,8 +1,9 @@
 import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { jsonBody, operation, SMALL_BODY } from "../schema/operation.ts";
-import { PageQuerySchema } from "../schema/query.ts";
+import { booleanText, PageQuerySchema } from "../schema/query.ts";
 import { count, listOf, pagedListOf, WrittenSchema } from "../schema/reply.ts";
+import { revision } from "../schema/revision.ts";
 import { OwnerUsageSchema, QuotaSchema } from "./quota-schemas.ts";
 import type { AuditView } from "./records.ts";
 import { NewTokenSchema, parseRole, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
@@ -99,8 +100,8 @@ export const ACCESS_OPERATIONS = {
   }),
   "role.list": operation({
     summary: "Returns a page of roles",
-    query: PageQuerySchema,
-    reply: pagedListOf(z.object({ name, rules, quota }).meta({ id: "Role" })),
+    query: PageQuerySchema.extend({ revisions: booleanText.describe("Adds the `revision` of each role.") }),
+    reply: pagedListOf(z.object({ name, rules, quota, revision: revision.exactOptional() }).meta({ id: "Role" })),
     rights: "`admin`",
     needs: only("admin"),
   }),

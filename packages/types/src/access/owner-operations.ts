@@ -23,7 +23,15 @@ export const OWNER_OPERATIONS = {
       name: TokenNameSchema,
       dryRun: booleanText.describe("Only returns what the owner holds."),
     }),
-    reply: z.object({ keys: holdings, instances: holdings, locks: holdings, leases: count }),
+    reply: z.object({
+      keys: holdings,
+      instances: holdings,
+      locks: holdings,
+      leases: count,
+      kept: holdings
+        .exactOptional()
+        .describe("The keys and instances that another name has written last. They stay, and belong to that name."),
+    }),
     rights: "`admin`",
     needs: ({ query }) => each("admin", [query.name]),
   }),

@@ -89,6 +89,8 @@ export interface TokenView extends Omit<Token, "hash" | "rules" | "expiresMs" | 
 /** A name for a list of rules. */
 export interface AccessRole {
   readonly name: string;
+  /** From a read with `revisions`. A write that has it fails if the role has been changed or removed since. */
+  readonly revision?: string;
   readonly rules: readonly Rule[];
   /**
    * Overrides some of the default storage limits, like `Token.quota`. The limits apply separately to each owner (token name) with
@@ -98,7 +100,7 @@ export interface AccessRole {
 }
 
 /** A role as the cluster stores it. */
-export interface StoredRole extends Omit<AccessRole, "rules"> {
+export interface StoredRole extends Omit<AccessRole, "rules" | "revision"> {
   readonly rules: readonly StoredRule[];
 }
 

@@ -6,6 +6,7 @@ import { chars } from "../schema/chars.ts";
 import { withPathName } from "../schema/operation.ts";
 import { parseOrThrow } from "../schema/problem.ts";
 import { several } from "../schema/query.ts";
+import { revision } from "../schema/revision.ts";
 import { QuotaSchema } from "./quota-schemas.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
 
@@ -51,6 +52,7 @@ export const RoleSchema = z.strictObject({
   name: name.optional().describe("The same as in the path."),
   rules: list(RuleSchema),
   quota: QuotaSchema.exactOptional(),
+  revision: revision.exactOptional(),
 });
 
 const NamedRoleSchema = RoleSchema.extend({ name }).refine(

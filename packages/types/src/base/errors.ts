@@ -176,6 +176,7 @@ export const CONFLICT_CONDITIONS = [
   "ifModifyIndex",
   "ifAbsent",
   "ifLease",
+  "revision",
   "unlocked",
   "integerValue",
   "noTokens",

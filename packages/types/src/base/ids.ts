@@ -61,3 +61,6 @@ export type LeaseId = LogId;
 
 /** A placeholder id, by which the operations of a transaction refer to the lease that this transaction creates. */
 export const NEW_LEASE: LeaseId = 0;
+
+/** The revision of an instance or a role that does not exist. */
+export const NO_REVISION = "none";

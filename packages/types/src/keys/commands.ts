@@ -100,6 +100,8 @@ export interface TxnCommand {
    * of the command.
    */
   readonly ttlMs?: number;
+  /** Set for a write through Consul's API, which keeps no earlier version of a value that this API has written. */
+  readonly viaConsul?: true | undefined;
 }
 
 /** True for a transaction that changes nothing, whichever branch it takes. */

@@ -12,6 +12,7 @@ import { KvConditionsSchema, type KvWriteQuery, KvWriteQuerySchema, TxnSchema } 
 const KeyVersionSchema = KeyRecordSchema.extend({
   untilIndex: count.describe("Log entry that replaced or deleted this version."),
   until: z.string().describe("When this version was replaced or deleted, ISO 8601 in UTC."),
+  deletedBy: z.string().exactOptional().describe("Name of the token that deleted the key."),
 }).meta({ id: "KeyVersion" });
 
 const key = KeySchema.describe("The key.");

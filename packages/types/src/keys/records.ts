@@ -22,6 +22,8 @@ export interface KvRecord {
    * If set, the key's earlier versions are erased from its history when the key is deleted, or is written without this attribute.
    */
   readonly autoPurge?: true;
+  /** Present if Consul's API wrote this version. The history does not keep it if that API replaces or deletes it. */
+  readonly viaConsul?: true;
   /** The index of the entry that created the key. A key that is deleted and written again gets a new index. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */
@@ -38,4 +40,6 @@ export interface KeyVersion extends KvRecord {
    */
   readonly untilIndex: number;
   readonly untilMs: number;
+  /** Name of the token that deleted the key in that entry; absent without one. */
+  readonly deletedBy?: string;
 }

@@ -16,6 +16,10 @@ export const KeyRecordSchema = z
       .literal(true)
       .exactOptional()
       .describe("The key is purged when it is deleted, or written without this attribute."),
+    viaConsul: z
+      .literal(true)
+      .exactOptional()
+      .describe("Consul's API wrote this version, and keeps none in the history when it replaces or deletes it."),
     createIndex: count.describe("Log entry that created the key."),
     modifyIndex: count.describe("Log entry that last wrote the key. `ifModifyIndex` takes this number."),
     version: count.describe("Number of writes since the key was created. No condition takes this number."),

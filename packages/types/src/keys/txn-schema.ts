@@ -108,6 +108,7 @@ const OperationSchema = z
           lease: LeaseIdSchema.optional(),
           flags: FlagsSchema.optional(),
           message: MessageSchema.optional(),
+          keep: z.literal(true).optional().describe("The key keeps its lease and its flags, unless others are given."),
           autoPurge: z
             .literal(true)
             .optional()
@@ -149,7 +150,8 @@ export const TxnSchema = z
 
 function operationOf({ op: type, ...fields }: TxnStep, newLease: number | undefined): TxnOperation {
   const lease = type === "put" ? ((fields as { lease?: number }).lease ?? newLease) : undefined;
-  return { type, ...fields, ...(lease === undefined ? {} : { lease }) } as TxnOperation;
+  const { keep, ...rest } = fields as { keep?: true };
+  return { type, ...rest, ...(lease === undefined ? {} : { lease }), ...(keep && { keeps: true }) } as TxnOperation;
 }
 
 const FENCE = "the name of a lock, a colon, and its token from 1";

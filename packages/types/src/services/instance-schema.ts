@@ -2,6 +2,7 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { internal } from "../schema/reply.ts";
+import { revision } from "../schema/revision.ts";
 import { type CheckConfig, CheckSchema, pointToChecks } from "./check-schema.ts";
 import { ConsulInstanceSchema } from "./consul-schema.ts";
 import { boolean, forgetTime, hostName, idText, meta, port, text, weight } from "./field-schemas.ts";
@@ -90,6 +91,7 @@ export const INSTANCE_FIELDS = {
     .min(1)
     .optional()
     .describe("Name of its machine, which is its node in Consul's catalog. Set by Consul's API and for service files."),
+  revision: revision.optional(),
   consul: internal(ConsulInstanceSchema.optional(), "What only Consul's API and DNS use."),
   file: internal(FileSourceSchema.optional(), "The service files that define the instance. Set by its agent."),
 };

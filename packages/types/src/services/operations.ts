@@ -82,7 +82,7 @@ export const SERVICE_OPERATIONS = {
   "service.get": operation({
     ...readsNamed,
     summary: "Returns a service with its instances",
-    query: ServiceQuerySchema,
+    query: ServiceQuerySchema.safeExtend({ revisions: booleanText.describe("Adds the `revision` of each instance.") }),
     reply: ServiceViewSchema,
     waitMs: pollMs,
   }),

@@ -83,7 +83,7 @@ export interface Writers {
  * An instance in the state machine: its definition and its state. Three independent fields decide whether callers get it: its
  * `health`, its `mode`, and `machineChecks`. The other fields record their causes and times.
  */
-export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining">>, Writers {
+export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining" | "revision">>, Writers {
   /** One state for each check, in the order of their definitions. */
   readonly checkStates: readonly CheckState[];
   readonly health: Health;

@@ -1,7 +1,7 @@
 // Decides which token the unit of `dister run --install` gets. It never gets a token with the right `admin`.
 
 import type { Client } from "@dister/client";
-import { deployKeys, grantedPrefixes } from "@dister/model/deploys";
+import { deployKeys, grantedNames, grantedPrefixes } from "@dister/model/deploys";
 import { isDisterError, LIMITS } from "@dister/types";
 import type { Right, Rule } from "@dister/types/internal";
 import { EXIT } from "../../terminal/exit-code.ts";
@@ -73,7 +73,8 @@ function allowsRunning(rules: readonly Rule[], service: string): boolean {
   const has = (right: Right, name: string) => grantedPrefixes(rules, right).some((prefix) => name.startsWith(prefix));
   const { all, reports, turns } = deployKeys(service);
   const hasKeys = has("kv:read", all) && has("kv:write", reports) && has("kv:write", turns);
-  return rules.includes(runRule(service)) || (hasKeys && has("service:read", service) && has("service:write", service));
+  const hasService = (right: Right) => has(right, service) || grantedNames(rules, right).includes(service);
+  return rules.includes(runRule(service)) || (hasKeys && hasService("service:read") && hasService("service:write"));
 }
 
 /** Returns the description of the client's own token, or undefined if the cluster does not accept that token. */

@@ -1,6 +1,5 @@
 import { isUtf8 } from "node:buffer";
 import { folderOf, type KvPageQuery } from "@dister/model/keys";
-import { KEEPING_VERSION } from "@dister/store/internal";
 import {
   type Command,
   type CommandOutcome,
@@ -28,7 +27,6 @@ import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
 import { Shared, WeakValues } from "../../dispatch/shared.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
-import type { HasStateVersion } from "../../gateway/state-version.ts";
 import { type KvPage, readPage } from "../watches/key-page.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { deleteCommand, setCommand } from "./commands.ts";
@@ -38,7 +36,6 @@ interface KeyParts {
   readonly reads: Reads;
   readonly writes: Writes;
   readonly watches: Pick<MemberWatches, "beforeRead">;
-  readonly hasStateVersion: HasStateVersion;
 }
 
 interface ReadQuery extends WaitingRead {
@@ -48,13 +45,7 @@ interface ReadQuery extends WaitingRead {
 
 type KeyQuery = ReadQuery & { readonly key: string };
 
-export function keyHandlers({
-  state,
-  reads,
-  writes,
-  watches,
-  hasStateVersion,
-}: KeyParts): Handlers<"kv" | "counter" | "txn"> {
+export function keyHandlers({ state, reads, writes, watches }: KeyParts): Handlers<"kv" | "counter" | "txn"> {
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
@@ -94,8 +85,7 @@ export function keyHandlers({
     return "ttlMs" in command ? { logId, changed, lease: logId } : { logId, changed };
   };
   const set = async (pairs: readonly (readonly [string, string])[], query: KvWriteQuery, call: Call) => {
-    const isTooEarly = query.keep && !(await hasStateVersion(KEEPING_VERSION));
-    const written = await writeOrConflict(setCommand(pairs, isTooEarly ? { ...query, keep: false } : query), call);
+    const written = await writeOrConflict(setCommand(pairs, query), call);
     return Object.assign(written, { modifyIndex: logIdIndex(written.logId) });
   };
 

@@ -1,33 +1,47 @@
+import { heirOf } from "@dister/model/access";
 import { instanceKey } from "@dister/model/services";
+import { HAND_OVER_VERSION } from "@dister/store/internal";
 import { LIMITS, type StateReader } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import type { HasStateVersion } from "../../gateway/state-version.ts";
 import { fullestOwners } from "./fullest-owners.ts";
 
 /** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.remove`. */
 const NAMES_MAX = 20;
 
+/** A key or an instance, and the name that gets it instead of its removal. */
+interface Owned {
+  readonly name: string;
+  readonly heir: string | undefined;
+}
+
 interface OwnerParts {
   readonly state: StateReader;
   readonly reads: Reads;
   readonly writes: Writes;
+  readonly hasStateVersion: HasStateVersion;
 }
 
-export function ownerHandlers({ state, reads, writes }: OwnerParts): Handlers<"owner"> {
+export function ownerHandlers({ state, reads, writes, hasStateVersion }: OwnerParts): Handlers<"owner"> {
   /**
    * Generates the keys of an owner in batches. It reads all keys, a page in each turn. The pages leave out the reserved keys,
    * which belong to their service and must outlast the token that wrote them.
    */
-  async function* keysOf(owner: string, call: Call): AsyncGenerator<string[]> {
-    let keys: string[] = [];
+  async function* keysOf(owner: string, call: Call): AsyncGenerator<Owned[]> {
+    let keys: Owned[] = [];
     for (let after: string | undefined = ""; after !== undefined;) {
       await call.turn();
       call.signal.throwIfAborted();
       const page = state.kvPage({ prefix: "", after, limit: LIMITS.pageKeysMax });
       after = page.at(-1)?.key;
-      keys.push(...page.filter((record) => record.owner === owner).map(({ key }) => key));
+      keys.push(
+        ...page
+          .filter((record) => record.owner === owner)
+          .map((record) => ({ name: record.key, heir: heirOf(record) })),
+      );
       if (keys.length < (after === undefined ? 1 : LIMITS.pageKeysMax)) continue;
       yield keys;
       keys = [];
@@ -41,10 +55,18 @@ export function ownerHandlers({ state, reads, writes }: OwnerParts): Handlers<"o
     },
     "owner.remove": async ({ query: { name: owner, dryRun } }, call) => {
       if (dryRun) call.auth.changed = ["(dry run)"];
-      const held = { ...holdingsOf(state, owner), keys: summary([]) };
+      const handsOver = await hasStateVersion(HAND_OVER_VERSION);
+      const held = { ...holdingsOf(state, owner), keys: summary([]), instances: summary([]), kept: summary([]) };
+      const count = (kind: "keys" | "instances", records: readonly Owned[]): void => {
+        for (const { name, heir } of records) {
+          const counted = handsOver && heir !== undefined ? held.kept : held[kind];
+          if (counted.count++ < NAMES_MAX) counted.first.push(name);
+        }
+      };
+      count("instances", instancesOf(state, owner));
       for await (const keys of keysOf(owner, call)) {
-        held.keys = { count: held.keys.count + keys.length, first: summary([...held.keys.first, ...keys]).first };
-        if (!dryRun) await writes.write({ type: "ownerRemove", owner, keys }, call);
+        count("keys", keys);
+        if (!dryRun) await writes.write({ type: "ownerRemove", owner, keys: keys.map(({ name }) => name) }, call);
       }
       if (dryRun) return held;
       while ((await writes.write({ type: "ownerRemove", owner, keys: [] }, call)).changed > 0)
@@ -54,12 +76,17 @@ export function ownerHandlers({ state, reads, writes }: OwnerParts): Handlers<"o
   };
 }
 
-function holdingsOf(state: StateReader, owner: string) {
-  const instances = state
+function instancesOf(state: StateReader, owner: string): Owned[] {
+  return state
     .services()
     .flatMap(({ name: service, instances }) =>
-      instances.filter((one) => one.owner === owner).map(({ id }) => instanceKey({ service, id })),
+      instances
+        .filter((one) => one.owner === owner)
+        .map((one) => ({ name: instanceKey({ service, id: one.id }), heir: heirOf(one) })),
     );
+}
+
+function holdingsOf(state: StateReader, owner: string) {
   const locks = state
     .locks()
     .filter(
@@ -67,7 +94,6 @@ function holdingsOf(state: StateReader, owner: string) {
         delayOwner === owner || claims.some(({ lease }) => state.lease(lease)?.owner === owner),
     );
   return {
-    instances: summary(instances),
     locks: summary(locks.map(({ name }) => name)),
     leases: state.usage(owner).used.leases,
   };

@@ -1,5 +1,6 @@
 import { mapLazily } from "@dister/model/collections";
 import { isHealthy, listed, viewInstance, viewService, viewSettings } from "@dister/model/services";
+import { instanceRevision } from "@dister/store/internal";
 import { LIMITS, type Service, type ServiceInstance } from "@dister/types";
 import type { OperationInput, ServiceView } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
@@ -42,6 +43,7 @@ export function serviceReadHandlers(
       const { name } = query;
       const answer = await readOne(name, query, call);
       const service = foundService(name, answer);
+      if (query.revisions) return withRevisions(filtered(service, query));
       return call.cached([name, query.passing, query.tags], [answer.stored], () => lazyView(filtered(service, query)));
     },
     "service.list": async ({ query }, call) => {
@@ -73,6 +75,11 @@ function shortened(page: Page<Service>): Page<Service> {
     if (count >= LIMITS.pageInstancesMax) return { items: page.items.slice(0, at + 1), next: name };
   }
   return page;
+}
+
+function withRevisions({ instances, ...record }: Service): Lazy<ServiceView> {
+  const view = (one: ServiceInstance) => ({ ...viewInstance(one), revision: instanceRevision(record.name, one) });
+  return { ...viewSettings(record), instances: mapLazily(instances, view) };
 }
 
 /** Returns the API view of a service. A long list of instances is converted lazily, while it is encoded. */

@@ -7,6 +7,7 @@ import {
   withoutStar,
   writtenRules,
 } from "@dister/model/access";
+import { roleRevision } from "@dister/store/internal";
 import { type Clock, DisterError, type Member, type Rng, ROLE, type StateReader } from "@dister/types";
 import {
   type Access,
@@ -118,13 +119,18 @@ export function tokenHandlers({
     },
     "token.revoke": ({ query }, call) => writes.writeAndReply({ type: "tokenDelete", ids: query.id }, call),
 
-    "role.list": async ({ query }) =>
-      sortedPageOf([...(await currentAccess()).roles.values()].map(viewRole), query, ({ name }) => name),
-    "role.set": async ({ body }, call) => {
+    "role.list": async ({ query }) => {
+      const view = (role: StoredRole) => ({
+        ...viewRole(role),
+        ...(query.revisions && { revision: roleRevision(role) }),
+      });
+      return sortedPageOf([...(await currentAccess()).roles.values()].map(view), query, ({ name }) => name);
+    },
+    "role.set": async ({ body: { revision, ...body } }, call) => {
       const role = { ...body, rules: await storedRules(body.rules) };
       const { name: _name, ...grants } = viewRole(role);
       call.auth.grants = grants;
-      return await writes.writeAndReply({ type: "roleSet", role }, call);
+      return await writes.writeAndReply({ type: "roleSet", role: { ...role, ...(revision && { revision }) } }, call);
     },
     "role.delete": ({ query }, call) => writes.writeAndReply({ type: "roleDelete", names: query.name }, call),
 

@@ -1,0 +1,12 @@
+import { isDisterError } from "@dister/types";
+
+/**
+ * Returns a handler of errors that repeats a request without a field, if a node of 0.6.0 has refused that field. Such a node has
+ * written nothing.
+ */
+export function withoutField<T>(name: string, repeat: () => Promise<T>): (error: unknown) => Promise<T> {
+  return (error) => {
+    const field = isDisterError(error, "DISTER_ERR_INVALID") ? String(error.details["field"]) : "";
+    return field === name || field.endsWith(`.${name}`) ? repeat() : Promise.reject(error);
+  };
+}

@@ -1,0 +1,225 @@
+// The rules of state version 6 for the history of keys, for the removal of an owner, and for conditional writes.
+
+import { type Command, ENTRY_KIND } from "@dister/types";
+import {
+  encodeMembership,
+  type InstanceConfig,
+  membershipOf,
+  NEW_LEASE,
+  type TxnCommand,
+} from "@dister/types/internal";
+import * as fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { type Store, stateHash } from "../src/index.ts";
+import { instanceRevision, roleRevision } from "../src/internal.ts";
+import { addToken, run } from "./callers.ts";
+import { open, transfer } from "./harness.ts";
+
+async function start(stateVersion = 6): Promise<Store> {
+  const store = await open();
+  const payload = encodeMembership(membershipOf([], stateVersion));
+  await store.apply([{ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload }]);
+  for (const name of ["alice", "bob"]) await addToken(store, name);
+  return store;
+}
+
+const txn = (then: TxnCommand["then"], more: Partial<TxnCommand> = {}): Command => ({
+  type: "txn",
+  compare: [],
+  then,
+  else: [],
+  ...more,
+});
+const put = (value: string, more?: Partial<TxnCommand>) => txn([{ type: "put", key: "k", value }], more);
+const leased = (value: string) => txn([{ type: "put", key: "k", value, lease: NEW_LEASE }], { ttlMs: 1_000 });
+const VIA_CONSUL = { viaConsul: true } as const;
+const earlier = (store: Store) => store.kvVersions("k").map(({ value }) => value);
+
+const instance = (more: Partial<InstanceConfig> = {}): InstanceConfig => ({ id: "a", weight: 1, checks: [], ...more });
+const register = (...instances: InstanceConfig[]): Command => ({
+  type: "instanceSet",
+  services: [{ name: "web", instances }],
+});
+
+describe("the history of a key", () => {
+  const DELETIONS: Record<string, (store: Store) => Command> = {
+    kvDelete: () => ({ type: "kvDelete", keys: ["k"] }),
+    "a delete": () => txn([{ type: "delete", key: "k" }]),
+    "a deletePrefix": () => txn([{ type: "deletePrefix", prefix: "k" }]),
+    "the removal of its owner": () => ({ type: "ownerRemove", owner: "alice", keys: ["k"] }),
+  };
+  const expiry = (store: Store): Command => ({ type: "leaseEnd", leases: [store.kv("k")!.lease!], isExpiry: true });
+
+  test.each(Object.entries({ ...DELETIONS, "an expiry": expiry }))(
+    "loses its leased values with %s",
+    async (_name, deletion) => {
+      for (const [version, kept] of [
+        [6, ["lasting"]],
+        [5, ["lasting", "first", "second"]],
+      ] as const) {
+        const store = await start(version);
+        for (const command of [put("lasting"), leased("first"), leased("second")]) await run(store, "alice", command);
+        await run(store, "bob", deletion(store));
+        expect([store.kv("k"), earlier(store)]).toEqual([undefined, kept]);
+      }
+    },
+  );
+
+  test.each(Object.entries(DELETIONS))("names the caller of %s, also after a transfer", async (_name, deletion) => {
+    const [store, copy] = [await start(), await open()];
+    await run(store, "alice", put("v"));
+    await run(store, "bob", deletion(store));
+    await transfer(store, copy);
+    expect(copy.kvVersions("k")).toMatchObject([{ author: "alice", deletedBy: "bob" }]);
+  });
+
+  test("keeps a value unless Consul's API has both written and replaced or deleted it", async () => {
+    const store = await start();
+    const commands = [put("ours"), put("a", VIA_CONSUL), put("b", VIA_CONSUL), put("ours again"), put("c", VIA_CONSUL)];
+    for (const command of [...commands, txn([{ type: "delete", key: "k" }], VIA_CONSUL)])
+      await run(store, "alice", command);
+    expect(earlier(store)).toEqual(["ours", "b", "ours again"]);
+  });
+
+  test("keeps no value of Consul's API when a session releases its key", async () => {
+    const store = await start();
+    const { logId: lease } = await run(store, "alice", { type: "leaseAdd", lease: { ttlMs: 0, keepsKeys: true } });
+    await run(store, "alice", txn([{ type: "put", key: "k", value: "a", lease, lockIndex: 1 }], VIA_CONSUL));
+    await run(store, undefined, { type: "leaseEnd", leases: [lease], isExpiry: true });
+    await run(store, "alice", put("b", VIA_CONSUL));
+    expect(earlier(store)).toEqual([]);
+  });
+
+  test("keeps the values of Consul's API for a token whose quota names versions", async () => {
+    const store = await start();
+    await addToken(store, "archivist", { quota: { versions: 100 } });
+    for (const value of ["a", "b"]) await run(store, "archivist", put(value, VIA_CONSUL));
+    expect(earlier(store)).toEqual(["a"]);
+  });
+});
+
+describe("the removal of an owner", () => {
+  async function removeOwner(store: Store, owner: string, keys: string[]): Promise<void> {
+    await run(store, "bob", { type: "ownerRemove", owner, keys });
+    while ((await run(store, "bob", { type: "ownerRemove", owner, keys: [] })).changed > 0);
+  }
+
+  test("hands over what another name has written last, and removes the rest", async () => {
+    const store = await start();
+    await run(store, "alice", {
+      type: "kvSet",
+      pairs: [
+        ["k", "first"],
+        ["own", "v"],
+      ],
+    });
+    await run(store, "alice", register(instance(), instance({ id: "own" })));
+    await run(store, "bob", put("second"));
+    await run(store, "bob", register(instance({ weight: 2 })));
+    await removeOwner(store, "alice", ["k", "own"]);
+    expect([store.kv("k"), earlier(store), store.kv("own")]).toMatchObject([
+      { value: "second", owner: "bob" },
+      ["first"],
+      undefined,
+    ]);
+    expect(store.service("web")).toMatchObject({ owner: "bob", instances: [{ id: "a", owner: "bob" }] });
+    expect(Object.values(store.usage("alice").used).filter((amount) => amount !== 0)).toEqual([]);
+  });
+
+  test("removes all of it below state version 6", async () => {
+    const store = await start(5);
+    await run(store, "alice", put("first"));
+    await run(store, "bob", put("second"));
+    await removeOwner(store, "alice", ["k"]);
+    expect([store.kv("k"), earlier(store)]).toEqual([undefined, []]);
+  });
+
+  test("leaves the same versions to evict on a member that has loaded its state since", async () => {
+    const writes = fc.array(fc.tuple(fc.constantFrom("alice", "carol"), fc.constantFrom("a", "b", "c", "d")), {
+      maxLength: 30,
+    });
+    const property = fc.asyncProperty(writes, writes, async (before, after) => {
+      const [store, copy] = [await start(), await open()];
+      await addToken(store, "carol", { quota: { versions: 6 } });
+      for (const [name, key] of before) await run(store, name, { type: "kvSet", pairs: [[key, name]] });
+      await removeOwner(store, "alice", ["a", "b", "c", "d"]);
+      await transfer(store, copy);
+      for (const one of [store, copy])
+        for (const [, key] of after) await run(one, "carol", { type: "kvSet", pairs: [[key, "v"]] });
+      expect([await stateHash(copy), copy.usage("carol")]).toEqual([await stateHash(store), store.usage("carol")]);
+    });
+    await fc.assert(property, { numRuns: 40, seed: 1 });
+  });
+});
+
+describe("a write with a revision", () => {
+  const revisionIn = (store: Store, id = "a") => instanceRevision("web", store.instance({ service: "web", id })!);
+  const conditionOf = async (store: Store, command: Command) =>
+    (await run(store, "bob", command)).error?.details["condition"];
+
+  test("has the same revisions in every release", () => {
+    expect(roleRevision({ name: "shop", rules: ["kv:read"] })).toMatchInlineSnapshot(`"242fbd41e303e5ec2a5f"`);
+    const stored = {
+      ...instance({ meta: { b: "1", a: "2" } }),
+      checkStates: [],
+      health: "passing",
+      mode: "active",
+    } as const;
+    const times = { definedIndex: 1, position: 0, sinceMs: 0, statusChangedAtMs: 0 };
+    expect(instanceRevision("web", { ...stored, ...times })).toMatchInlineSnapshot(`"0d9c6e4dd265f70e8b4c"`);
+  });
+
+  test.each(["instanceSet", "serviceSet"] as const)(
+    "fails as %s after another change, and is not stored",
+    async (type) => {
+      const store = await start();
+      const write = (more: Partial<InstanceConfig>) =>
+        conditionOf(store, { type, services: [{ name: "web", instances: [instance(more)] }] });
+      await write({ revision: "none" });
+      const revision = revisionIn(store);
+      await run(store, "alice", { type: "instanceMode", changes: [{ service: "web", id: "a", mode: "draining" }] });
+      expect(await write({ weight: 2, revision })).toBeUndefined();
+      expect(await write({ weight: 2, revision })).toBeUndefined();
+      expect([await write({ weight: 3, revision }), await write({ weight: 3, revision: "none" })]).toEqual([
+        "revision",
+        "revision",
+      ]);
+      expect(store.instance({ service: "web", id: "a" })).toMatchObject({ weight: 2 });
+      expect(store.instance({ service: "web", id: "a" })).not.toHaveProperty("revision");
+    },
+  );
+
+  test("brings back no removed instance, but takes a copy as a template, and creates a missing service", async () => {
+    const store = await start();
+    await run(store, "alice", register(instance(), instance({ id: "other" })));
+    const revision = revisionIn(store);
+    expect(await conditionOf(store, register(instance({ id: "new", revision })))).toBeUndefined();
+    await run(store, "alice", { type: "instanceDelete", instances: [{ service: "web", id: "a" }] });
+    expect(await conditionOf(store, register(instance({ revision })))).toBe("revision");
+    await run(store, "alice", { type: "serviceDelete", names: ["web"] });
+    expect(await conditionOf(store, register(instance({ revision })))).toBeUndefined();
+  });
+
+  test("reveals nothing about the password of a check", async () => {
+    const revisions = ["one", "another"].map(async (pass) => {
+      const store = await start();
+      await run(
+        store,
+        "alice",
+        register(instance({ host: "db", port: 1, checks: [{ type: "mysql", user: "u", pass }] })),
+      );
+      return revisionIn(store);
+    });
+    expect(new Set(await Promise.all(revisions)).size).toBe(1);
+  });
+
+  test("of a role fails after another change", async () => {
+    const store = await start();
+    const set = (rule: "observe" | "checks" | "operate", revision: string) =>
+      conditionOf(store, { type: "roleSet", role: { name: "r", rules: [rule], revision } });
+    expect([await set("observe", "none"), await set("checks", "none")]).toEqual([undefined, "revision"]);
+    const revision = roleRevision(store.access().roles.get("r")!);
+    expect([await set("checks", revision), await set("operate", revision)]).toEqual([undefined, "revision"]);
+    expect(store.access().roles.get("r")).toEqual({ name: "r", rules: ["checks"] });
+  });
+});

@@ -1,0 +1,12 @@
+import * as z from "zod";
+import { NO_REVISION } from "../base/ids.ts";
+
+const ALLOWED = `a revision from a read, or ${NO_REVISION}`;
+
+/** The condition of a write of an instance or a role, as a field of that record. */
+export const revision = z
+  .string({ error: ALLOWED })
+  .regex(/^(?:[\da-f]{20}|none)$/, { error: ALLOWED })
+  .describe(
+    "From a read with `revisions`. A write that has it fails if the record has been changed or removed since. With `none`, it fails if the record exists.",
+  );

@@ -15,6 +15,10 @@ test("limits follow an old generation of 256 MiB, half of which is more than the
   expect(stateBytes).toBeGreaterThan(LIMITS.ownerBytesMax);
 });
 
+test("all of an old generation of 256 MiB counts, beside the young generation of 96 MiB that Node.js adds", () => {
+  expect(memoryBudget((256 + 96) * MIB, 4_096 * MIB).heapBytes).toBe(256 * MIB);
+});
+
 test.each([
   [128, 4],
   [256, 8],

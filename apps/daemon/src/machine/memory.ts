@@ -5,7 +5,7 @@ import { getHeapStatistics } from "node:v8";
 
 const MIB = 1024 * 1024;
 /** The largest young generation of V8. It is part of the heap limit, but holds nothing that lasts. */
-const YOUNG_BYTES_MAX = 192 * MIB;
+const YOUNG_BYTES_MAX = 96 * MIB;
 /** What a busy member needs besides its state: Node.js, the recent changes and versions of keys, and their garbage. */
 const BASE_BYTES = 224 * MIB;
 /** While all keys are being rewritten, each byte of the state takes up to this many bytes of memory. */

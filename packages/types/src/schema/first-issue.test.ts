@@ -74,6 +74,12 @@ it.each(MISTAKES)("the issue for %s is the first one that Zod reports by itself"
   expect(parseUntilIssue(schema, input, () => undefined)).toEqual({ issue: first });
 });
 
+it("a plain union has the issue that Zod reports by itself", () => {
+  const schema = z.union([z.string().max(3), z.string().regex(/^b/)]);
+  const [first] = schema.safeParse("aaaa").error!.issues;
+  expect(parseUntilIssue(schema, "aaaa", () => undefined)).toEqual({ issue: first });
+});
+
 it("no refinement sees a text that is too long", () => {
   const refinement = vi.fn<() => boolean>();
   const schema = z.object({ name: z.string().max(3).refine(refinement) });

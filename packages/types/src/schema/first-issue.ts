@@ -1,5 +1,6 @@
 // Zod validates all of an input, and writes a message for each issue. Only the first issue is reported, and an input with 10,000
 // mistakes must not cost more than a valid one. This file is the only one that depends on how Zod runs a schema.
+// Zod's public API cannot replace it: `safeParse` never stops early, and `validate` returns no issue.
 
 import * as z from "zod";
 

@@ -117,14 +117,16 @@ test("a secret that Consul's API has written and deleted is not in the history",
 });
 
 // This test comes last, because it turns tokens on.
-test("no command needs a right to the lease that it keeps", async () => {
+test("each command keeps the lease of another token, or refuses", async () => {
   await using root = connect({ urls: node.url, token: (await node.client.tokens.bootstrap()).secret });
   token = (await root.tokens.create({ name: "other", rules: ["kv:read", "kv:write"] })).secret;
   for (const [name, write] of COMMANDS) {
     const key = `foreign-${name}`;
     await root.kv.set(key, "new");
     const { lease } = await root.kv.set(key, "old", { ttlMs: 600_000 });
-    await write(key);
-    expect(await root.kv.record(key)).toMatchObject({ value: "new", lease });
+    // `kv edit` names the lease, because it keeps it also below state version 6.
+    if (name === "edit") await expect(write(key)).rejects.toThrow("lacks the ownership of lease");
+    else await write(key);
+    expect(await root.kv.record(key)).toMatchObject({ value: name === "edit" ? "old" : "new", lease });
   }
 });

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
-import { reservePorts } from "@dister/testing/internal";
+import { reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
@@ -27,7 +27,8 @@ beforeAll(async () => {
   const flags = [`--ConsulPort=${consulPort}`, `--DnsPort=${dnsPort}`, `--AgentDirectory=${files}`];
   cluster = await DaemonCluster.start(1, () => flags);
   await cluster.ready();
-  await expect.poll(async () => (await fetch(`${consulUrl}/health/service/web`)).json()).toHaveLength(2);
+  await using client = connect({ urls: cluster.url(0) });
+  await until(async () => (await client.services.get("web"))?.instances.length === 2);
 });
 afterAll(async () => {
   await cluster.close();
@@ -80,6 +81,7 @@ test("programs that stop renewing beside a running node leave the answers long b
 });
 
 test("a client node gives the revisions that the servers take, for instances from every interface", async () => {
+  cluster.extraArgs = [];
   const at = await cluster.add({ Role: "client" });
   await cluster.ready();
   await using client = connect({ urls: cluster.url(at) });

@@ -118,7 +118,7 @@ test("the leases of a backup cannot be renewed, fence nothing, and end", async (
   const { cluster, call, consul } = setup;
   const held = await call<{ lease: number; token: number }>("POST", "/api/v1/locks/held", { ttlMs: 600_000 });
   const session = (await (await consul("session/create", { method: "PUT" })).json()) as { ID: string };
-  await call("POST", "/api/v1/locks/short", { ttlMs: 3_000 });
+  const short = await call<{ lease: number }>("POST", "/api/v1/locks/short", { ttlMs: 3_000 });
   await replace(setup, "restore", "--from", await save(setup, "backup"));
   const refusal = async (method: string, path: string, body?: unknown) =>
     (await api(cluster.url(0), method, path, body)).code;
@@ -127,7 +127,9 @@ test("the leases of a backup cannot be renewed, fence nothing, and end", async (
   expect(await refusal("POST", `/api/v1/batch/set-keys?fence=held:${held.token}`, { a: "1" })).toBe(
     "DISTER_ERR_CONFLICT",
   );
-  await until(async () => (await call<{ items: unknown[] }>("GET", "/api/v1/leases")).items.length === 1);
+  // The server's agent has joined again, with a new lease.
+  const leases = async () => (await call<{ items: { id: number }[] }>("GET", "/api/v1/leases")).items;
+  await until(async () => (await leases()).filter(({ id }) => id <= short.lease).length === 1);
   expect(await refusal("POST", "/api/v1/locks/held", { ttlMs: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
   expect(await refusal("POST", "/api/v1/locks/short", { ttlMs: 1_000 })).toBeUndefined();
 });
@@ -142,8 +144,11 @@ test("a restored server checks the instances of its former agent again, and keep
   const passingCount = async () => ((await (await setup.consul("health/service/web?passing")).json()) as []).length;
   await register("web");
   await expect.poll(passingCount).toBe(1);
+  await setup.consul("session/create", { method: "PUT", body: '{"TTL":"1h"}' });
   await replace(setup, "restore", "--from", await save(setup, "backup"));
   await expect.poll(passingCount).toBe(1);
+  // Its holder may still rely on the TTL.
+  expect(await (await setup.consul("session/list")).json()).toHaveLength(1);
   await register("other");
   expect(Object.keys((await (await setup.consul("agent/services")).json()) as object).sort()).toEqual(["other", "web"]);
 });

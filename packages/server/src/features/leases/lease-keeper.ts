@@ -286,12 +286,13 @@ export class LeaseKeeper {
 
   #endIfOrphaned({ id, member, agent, needsAgent, isInherited, instances = [] }: Lease): void {
     const { raft, state } = this.#parts;
-    // An inherited lease outlives its member: a restore replaces all members, and the holder still relies on the TTL.
+    // An inherited lease outlives its member and that member's agent: a restore replaces both, and the holder still relies on the TTL.
     const hasMember =
       member === undefined || isInherited || raft.status().membership.members.some((one) => one.id === member);
     const hasInstances = instances.every((one) => isDependencyMet(one, state.instance(one)));
     const machine = agent === undefined ? undefined : state.machineOfAgent(agent);
-    const hasAgent = agent === undefined || (needsAgent ? machine?.lease : machine) !== undefined;
+    const isAgentReplaced = isInherited === true && machine === undefined;
+    const hasAgent = agent === undefined || isAgentReplaced || (needsAgent ? machine?.lease : machine) !== undefined;
     if (!hasMember || !hasAgent || !hasInstances) this.#expire(id, OVER);
   }
 

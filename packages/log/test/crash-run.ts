@@ -29,7 +29,15 @@ export interface Moment {
 }
 
 export function openOn(fileSystem: CrashDisk, tuning: Partial<LogTuning>): Promise<DiskLog> {
-  return openLog({ directory: "/log", identity: IDENTITY, cacheBytes: 0, ...tuning, fileSystem, logger: NO_LOGGER });
+  return openLog({
+    directory: "/log",
+    identity: IDENTITY,
+    cacheBytes: 0,
+    canRepair: true,
+    ...tuning,
+    fileSystem,
+    logger: NO_LOGGER,
+  });
 }
 
 /** One run of a log on an image, with every moment at which a crash may occur. */

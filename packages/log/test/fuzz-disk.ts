@@ -29,7 +29,15 @@ export function diskOf(image: Image): MemoryFileSystem {
 }
 
 export function openOn(fileSystem: MemoryFileSystem, tuning: Partial<LogTuning>): Promise<DiskLog> {
-  return openLog({ directory: DIRECTORY, identity: IDENTITY, cacheBytes: 0, ...tuning, fileSystem, logger: NO_LOGGER });
+  return openLog({
+    directory: DIRECTORY,
+    identity: IDENTITY,
+    cacheBytes: 0,
+    canRepair: true,
+    ...tuning,
+    fileSystem,
+    logger: NO_LOGGER,
+  });
 }
 
 /** Draws from a seeded sequence. */

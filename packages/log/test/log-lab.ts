@@ -21,6 +21,7 @@ export class LogLab {
       entriesPerFile: 10,
       preallocateBytes: 8192,
       cacheBytes: 0,
+      canRepair: true,
       ...options,
       fileSystem: this.fileSystem,
       logger: NO_LOGGER,
@@ -76,10 +77,14 @@ export class LogLab {
   }
 
   /** Expects that a start rejects the log as damaged and changes nothing on disk. */
-  async expectCorrupt(reason: string, where?: { baseIndex?: number; offset?: number }): Promise<void> {
+  async expectCorrupt(
+    reason: string,
+    where?: { baseIndex?: number; offset?: number },
+    options?: Partial<LogOptions>,
+  ): Promise<void> {
     const names = this.fileSystem.list("/log");
     const before = names.map((name) => this.fileSystem.contents(`/log/${name}`));
-    const error = await this.open().then(
+    const error = await this.open(options).then(
       () => undefined,
       (refusal: unknown) => refusal,
     );
@@ -95,7 +100,7 @@ export class LogLab {
 
   /**
    * Expects that a start truncates the log after `lastIndex`, marks it up to `index`, and backs up the changed file, and that
-   * the next start changes nothing.
+   * the next start changes nothing. Before and after that, a start without `canRepair` must be refused.
    */
   async expectTruncated(
     reason: string,
@@ -103,6 +108,7 @@ export class LogLab {
   ): Promise<void> {
     const { lastIndex, index, baseIndex, offset } = expected;
     const before = this.bytes(baseIndex);
+    await this.expectCorrupt("canRepair: true", undefined, { canRepair: false });
     await this.with((log) => {
       const { damage } = log.recovery;
       expect(damage).toContain(reason);
@@ -112,6 +118,7 @@ export class LogLab {
       expect([log.lastIndex(), log.repairPoint()]).toEqual([lastIndex, { index, term: log.hardState().term }]);
     });
     expect(Buffer.compare(this.fileSystem.contents(`${this.path(baseIndex)}.damaged`), before)).toBe(0);
+    await this.expectCorrupt(`Entries up to ${index} may be lost`, undefined, { canRepair: false });
     await this.with((log) => {
       expect(log.recovery).toMatchObject({ tornBytes: 0, itemsRebuilt: 0 });
       expect([log.recovery.damage, log.lastIndex(), log.repairPoint().index]).toEqual([undefined, lastIndex, index]);

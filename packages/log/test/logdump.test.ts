@@ -110,6 +110,7 @@ describe("dister-logdump", () => {
     await log.close();
     expect(dump(join(directory, "state")).stdout).toContain("damage detected in the file with base index 1");
     const again = await openLog({
+      canRepair: true,
       directory,
       identity: IDENTITY,
       entriesPerFile: 10,

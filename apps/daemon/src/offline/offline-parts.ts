@@ -29,7 +29,9 @@ export function offlineParts(
     fileSystem,
     rng: systemRng,
     wallMs: () => systemClock.wallMs(),
-    openLog: (directory, identity) => openLog({ ...logTuning, directory, identity, fileSystem, logger: NO_LOGGER }),
+    // `recover` shows the damage, and goes on only with `--accept-damage`.
+    openLog: (directory, identity) =>
+      openLog({ ...logTuning, directory, identity, canRepair: true, fileSystem, logger: NO_LOGGER }),
     openStore: (path) => openStore({ path, logger: NO_LOGGER }),
     removeTree,
     readFile,

@@ -9,4 +9,6 @@ export interface LogContext {
   readonly directory: string;
   readonly identity: LogIdentity;
   readonly tuning: LogTuning;
+  /** False if a log that may have lost acknowledged entries must not be opened. */
+  readonly canRepair: boolean;
 }

@@ -2,6 +2,7 @@ import { dirname, join } from "node:path";
 import type { FileHandle, HardState, LogRecovery } from "@dister/types";
 import { HARD_STATE_START, invariant, LOG_START } from "@dister/types/internal";
 import { corruptAt, type FileBeginning, type FileContents } from "../checks/file-check.ts";
+import type { DamagedPlace } from "../checks/link-check.ts";
 import type { Tail } from "../checks/tail.ts";
 import { createFile, planFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
@@ -43,6 +44,9 @@ export async function recoverLog(context: LogContext): Promise<RecoveredLog> {
   try {
     if (state.exists) state.datasyncNow();
     assertDamageMark(context, state);
+    const lostIndex = state.values?.repairPoint.index ?? 0;
+    const unrepaired = "the log was truncated after damage, and markRepaired() has not been called";
+    if (lostIndex > 0) assertCanRepair(context, { path: state.path, offset: 0, reason: unrepaired }, lostIndex);
     const reports: string[] = [];
     const finished = finishTruncation(context, state);
     if (finished !== undefined) reports.push(finished);
@@ -76,13 +80,22 @@ function assertDamageMark({ fileSystem, directory }: LogContext, state: StateFil
   throw corruptAt(state.path, 0, reason);
 }
 
+/** Refuses a log that may have lost acknowledged entries up to `index`, unless the caller can get them back. */
+function assertCanRepair({ canRepair }: LogContext, { path, offset, reason }: DamagedPlace, index: number): void {
+  if (canRepair) return;
+  const advice =
+    "To go on with the entries before the damage, open the log with canRepair: true, append the lost ones again, and call markRepaired()";
+  throw corruptAt(path, offset, `${reason}. Entries up to ${index} may be lost. ${advice}`);
+}
+
 /** Truncates damage until the log is intact. A truncation verifies the remaining file, so one is normally enough. */
 function inspectUntilIntact(context: LogContext, state: StateFile, reports: string[]): IntactLog | undefined {
   let cutBefore: { baseIndex: number; end: number } | undefined;
   for (;;) {
     const found = inspectLog(context, state.values, readSeal(context));
     if (found === undefined || !("damage" in found)) return found;
-    const { lastFile, truncatedEnd } = found.damage;
+    const { lastFile, truncatedEnd, place, highestIndex } = found.damage;
+    assertCanRepair(context, place, highestIndex);
     const isFurther =
       cutBefore === undefined ||
       lastFile.baseIndex < cutBefore.baseIndex ||

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { type FileSystem, LIMITS, type Logger } from "@dister/types";
 import {
+  checkBoolean,
   checkFields,
   checkHexId,
   checkMethods,
@@ -25,6 +26,11 @@ export interface LogOptions extends Partial<LogTuning> {
    * match, and so must the cluster id, unless either side has none yet. Default: the same owner for every log.
    */
   readonly identity?: LogIdentity;
+  /**
+   * Set this if you can get lost entries back, as a replica does from its leader. A damaged log is then truncated before the damage
+   * and opened, and `repairPoint()` says up to which index you must append the entries again. By default, such a log is refused.
+   */
+  readonly canRepair?: boolean;
   /** Default: the local disk. */
   readonly fileSystem?: FileSystem;
   /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
@@ -32,14 +38,15 @@ export interface LogOptions extends Partial<LogTuning> {
 }
 
 const NO_IDENTITY: LogIdentity = Object.freeze({ group: "", nodeId: "0000000000000000", clusterId: "" });
+const OPTIONS = ["directory", "identity", "canRepair", "fileSystem", "logger"];
 const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove", "rename", "syncDirectory", "lock"];
 
 /**
  * Opens or creates the log in a directory, and removes a torn last batch. If entries that may have been acknowledged are damaged,
- * the log is truncated before them and marked as damaged, and the damaged files are kept as backups.
+ * the log is refused. With `canRepair`, it is instead truncated before them and marked, and the damaged files are kept as backups.
  * @returns the log; its `recovery` describes what was found.
  * @throws DisterError `DISTER_ERR_LOCKED` if it is already open, here or in another process;
- *   `DISTER_ERR_LOG_CORRUPT` with file, offset, and reason if the extent of damage is unknown: nothing is changed then;
+ *   `DISTER_ERR_LOG_CORRUPT` with file, offset, and reason for damage, and with `canRepair` only if its extent is unknown: nothing is changed then;
  *   `DISTER_ERR_IDENTITY` for the log of another node; `DISTER_ERR_INVALID` for an invalid option;
  *   `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
  * @see docs/formats/log-file.md
@@ -77,13 +84,14 @@ async function restoreHardState(log: DiskLog): Promise<void> {
 
 /** Checks the options of {@link openLog}, and adds the defaults. */
 function contextOf(options: LogOptions): LogContext {
-  checkFields("options", options, ["directory", "identity", "fileSystem", "logger", ...Object.keys(LOG_DEFAULTS)]);
-  const { directory, identity = NO_IDENTITY, fileSystem = new NodeFileSystem() } = options;
+  checkFields("options", options, [...OPTIONS, ...Object.keys(LOG_DEFAULTS)]);
+  const { directory, identity = NO_IDENTITY, canRepair = false, fileSystem = new NodeFileSystem() } = options;
   checkString("options.directory", directory);
+  checkBoolean("options.canRepair", canRepair);
   checkMethods("options.fileSystem", fileSystem, FILE_SYSTEM_METHODS);
   if (options.logger !== undefined) checkMethods("options.logger", options.logger, ["info", "warn", "error"]);
   const logger = guardedLogger(options.logger);
-  return { fileSystem, logger, directory, identity: checkedIdentity(identity), tuning: tuningOf(options) };
+  return { fileSystem, logger, directory, identity: checkedIdentity(identity), tuning: tuningOf(options), canRepair };
 }
 
 function checkedIdentity(identity: LogIdentity): LogIdentity {

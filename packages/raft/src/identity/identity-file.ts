@@ -250,7 +250,8 @@ export class IdentityFile {
       const reason = `${directory} is missing, including the votes of this node`;
       throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#directory, reason });
     }
-    const log = await open({ directory, identity: { group, nodeId, clusterId } });
+    // A Raft node gets lost entries from its leader, and refuses to start if no other voter can have them.
+    const log = await open({ directory, identity: { group, nodeId, clusterId }, canRepair: true });
     try {
       if (!logMade) this.#save({ ...this.#identity, logMade: true });
       return log;

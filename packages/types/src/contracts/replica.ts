@@ -13,6 +13,8 @@ export interface LogPlace {
   readonly directory: string;
   /** The owner. Its `clusterId` is empty until it belongs to a cluster. */
   readonly identity: { readonly group: string; readonly nodeId: NodeId; readonly clusterId: ClusterId };
+  /** True if the owner gets lost entries back from other members. Only then may a log open that has lost acknowledged entries. */
+  readonly canRepair?: boolean;
 }
 
 /**

@@ -110,7 +110,14 @@ export class Machine implements Host {
         syncing: () => this.checker.syncing(process),
       });
       const identity = { group: "sim", nodeId: this.id, clusterId: "00000000000000C1" };
-      const log = await openLog({ directory: "/data/log", identity, ...settings.log, fileSystem, logger });
+      const log = await openLog({
+        directory: "/data/log",
+        identity,
+        canRepair: true,
+        ...settings.log,
+        fileSystem,
+        logger,
+      });
       if (!process.isAlive) return;
       const { image } = this;
       const state = await openStore({

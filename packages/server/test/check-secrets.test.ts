@@ -1,9 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { Readable } from "node:stream";
+import { openStore } from "@dister/store";
+import { restoreBackup } from "@dister/store/internal";
 import { until } from "@dister/testing/internal";
+import { NO_LOGGER } from "@dister/types";
 import type { ServiceView } from "@dister/types/internal";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 
 const SECRET = "hunter2";
@@ -64,9 +68,29 @@ test.each([
   }
 });
 
-test("a backup has no secret of a check", async () => {
-  const backup = await (await fetch(`${server.url}/api/v1/cluster/snapshot`)).text();
-  expect([backup.includes(`${base}/up`), backup.includes(SECRET)]).toEqual([true, false]);
+test("without a Secret, a backup keeps the secrets of checks", async () => {
+  const backup = await (await fetch(`${server.url}/api/v1/cluster/snapshot`)).bytes();
+  await using restored = await openStore({ path: ":memory:", logger: NO_LOGGER });
+  await restoreBackup(Readable.from([backup]), restored);
+  expect(restored.service("web")!.instances.map(({ checks }) => checks)).toMatchObject([
+    [{ url: check.url, headers: check.headers }],
+    [{ url: check.url, headers: check.headers }],
+  ]);
+});
+
+test("with a Secret, a backup has neither the secrets of checks nor the Secret", async () => {
+  const [Secret, ClientSecret] = ["the secret of the servers", "the secret of the client nodes"];
+  const secured = new MemoryCluster({ secrets: { Secret: [Secret], ClientSecret: [ClientSecret] } });
+  onTestFinished(() => secured.close());
+  const [node] = await secured.bootstrap(1);
+  await request(node!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
+  const backup = await (await fetch(`${node!.url}/api/v1/cluster/snapshot`)).text();
+  expect([`${base}/up`, SECRET, Secret, ClientSecret].map((text) => backup.includes(text))).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
 
 test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `ftp://a.invalid/?a=@${SECRET}`])(

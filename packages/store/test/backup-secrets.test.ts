@@ -110,11 +110,16 @@ describe("the secrets of checks in a backup", () => {
     expect(to.service("page")!.instances[0]!.checks[0]).not.toHaveProperty("headers");
   });
 
-  test("a backup without a cluster secret omits the secrets of checks", async () => {
-    const bytes = await backupOf(await storeOf(SERVICES), { secrets: "omitted" });
-    for (const text of ["hunter2", "first"]) expect(bytes.includes(text)).toBe(false);
+  test("a backup without a cluster secret restores the same state, with the secrets of checks", async () => {
+    const from = await storeOf(SERVICES);
+    expect(await stateHash(await restored(await backupOf(from, { secrets: "none" })))).toBe(await stateHash(from));
+  });
+
+  test("a backup of 0.6.0 that has omitted the secrets of checks is restored", async () => {
+    const from = await storeOf(SERVICES.slice(-1));
+    const bytes = await backupOf(from, { secrets: "omitted" as never });
     expect(await inspectBackup(chunks(bytes))).toMatchObject({ head: { secrets: "omitted" } });
-    expect((await restored(bytes)).service("db")!.instances[0]!.checks[0]).not.toHaveProperty("pass");
+    expect(await stateHash(await restored(bytes))).toBe(await stateHash(from));
   });
 
   test("secrets can be nearly all of the largest service", { tags: "slow" }, async () => {

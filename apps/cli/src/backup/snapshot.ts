@@ -16,7 +16,7 @@ export interface SaveOptions {
 }
 
 const OMITTED =
-  "Warning: the passwords and headers of checks are omitted. Configure a Secret to save them in encrypted form.";
+  "Warning: the passwords and headers of checks are omitted. Upgrade the node, or configure a Secret, to save them.";
 
 /**
  * Saves a backup of the cluster. The file gets its final name only when it is complete, verified, and durable.

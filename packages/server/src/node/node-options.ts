@@ -105,7 +105,7 @@ export interface MemberNodeOptions extends NodeOptions {
   readonly gateway?: Partial<GatewayOptions>;
   /**
    * The secrets that joining nodes receive. The first `Secret` also encrypts the passwords of checks in backups; without it,
-   * backups omit them.
+   * backups contain them in plain text.
    */
   readonly secrets?: GroupSecrets | undefined;
   /**

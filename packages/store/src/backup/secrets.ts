@@ -32,9 +32,6 @@ export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<In
   return new SnapshotRewriter(INSTANCE_TABLE, (row) => ({ ...row, definition: rewrite(row.definition, row.service) }));
 }
 
-/** Removes the secrets of health checks, such as passwords, from the JSON definition of a service instance. */
-export const omitSecrets: RewriteDefinition = (definition) => replaceFields(parseDefinition(definition), withoutSecret);
-
 /**
  * Returns a function that encrypts the secrets of each instance of one backup. Call it for the instances in order; see
  * docs/formats/backup.md, "Secrets".

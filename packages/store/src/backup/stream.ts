@@ -4,12 +4,14 @@ import { BACKUP, type BackupHead, invariant } from "@dister/types/internal";
 import { checkMethods, checkObject, checkString, invalidArgument } from "@dister/types/internal/arguments";
 import { BackupHeadSchema } from "@dister/types/internal/schemas";
 import { encodeBackupHead } from "./head.ts";
-import { omitSecrets, type RewriteDefinition, secretsEncryption, secretsRewriter } from "./secrets.ts";
+import { type RewriteDefinition, secretsEncryption, secretsRewriter } from "./secrets.ts";
 
 const LENGTH_BYTES = 4;
 
 /** The fields of a backup's head that the caller supplies. The other fields come from the snapshot. */
-export type BackupFacts = Omit<BackupHead, "index" | "term" | "membership">;
+export type BackupFacts = Omit<BackupHead, "index" | "term" | "membership" | "secrets"> & {
+  readonly secrets: "none" | "encrypted";
+};
 
 /**
  * Returns the bytes of a backup file: head, chunks of the snapshot, end. Creates each chunk on demand. Closes the
@@ -65,7 +67,6 @@ function checkedHead({ position, membership }: SnapshotSource, facts: BackupFact
 }
 
 async function rewriteFor({ secrets, salt }: BackupFacts, secret: string): Promise<RewriteDefinition | undefined> {
-  if (secrets === "omitted") return omitSecrets;
   return secrets === "encrypted" ? secretsEncryption(secret, Buffer.from(salt!, "hex")) : undefined;
 }
 

@@ -6,7 +6,7 @@ import { count } from "../schema/reply.ts";
 
 const id = z.string().refine(isHexId, { error: "16 hexadecimal digits" });
 
-/** How a backup stores the passwords and headers of checks. */
+/** What was done to the passwords and headers of checks. Only 0.6.0 writes `omitted`. */
 const SecretsSchema = z.enum(["none", "omitted", "encrypted"]);
 
 /** The head of a backup, see docs/formats/backup.md. Fields may be added without a new format version. */

@@ -35,7 +35,7 @@ export class Backups {
   readonly #secret: string;
   #underWay = 0;
 
-  /** @param secret - the key that encrypts the secrets of checks. If it is empty, those secrets are left out of backups. */
+  /** @param secret - the key that encrypts the secrets of checks. If it is empty, backups contain them as they are. */
   constructor(parts: BackupsParts, secret = "") {
     this.#parts = parts;
     this.#secret = secret;
@@ -90,8 +90,7 @@ export class Backups {
     const members = member.status?.membership.members ?? [];
     const addresses = members.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
     const facts = { group, cluster, node, version, addresses, timeMs: clock.wallMs() };
-    if (!withSecrets) return { ...facts, secrets: "none" };
-    if (this.#secret === "") return { ...facts, secrets: "omitted" };
+    if (!withSecrets || this.#secret === "") return { ...facts, secrets: "none" };
     return { ...facts, secrets: "encrypted", salt: Buffer.from(rng.bytes(SALT_BYTES)).toString("hex") };
   }
 }

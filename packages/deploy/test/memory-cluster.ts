@@ -83,6 +83,7 @@ export class MemoryCluster {
     const client = {
       kv: {
         record: call((key: string) => this.records.get(key)),
+        purge: call(() => ({ changed: 0 })),
         async *list(prefix: string) {
           yield* await call(below)(prefix);
         },

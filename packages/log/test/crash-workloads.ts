@@ -20,6 +20,7 @@ function append(from: number, to: number, term: number, more: { bytes?: number; 
 
 const state = (hardState: HardState): Call => ({ type: "append", entries: [], hardState });
 const compact = (index: number): Call => ({ type: "compact", index });
+const START_FILE: Call = { type: "startFile" };
 const reset = (index: number, term: number): Call => ({ type: "reset", base: { index, term } });
 
 /** Size of the first two records of a file, including the name of the group. */
@@ -104,6 +105,15 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
       [append(23, 26, 1, { bytes: 900, hardState: hard(1, 26) })],
       [compact(26)],
       [append(27, 33, 2, { bytes: 600 })],
+    ],
+  },
+  "files that are started early, and a compaction of all entries": {
+    turns: [
+      [START_FILE, append(1, 3, 1, { hardState: hard(1, 1) }), START_FILE, START_FILE],
+      [append(3, 3, 2, { bytes: 600, hardState: hard(2, 2) })],
+      [START_FILE],
+      [compact(3)],
+      [append(4, 4, 2), START_FILE, append(5, 5, 2)],
     ],
   },
   "a reset to a snapshot": {

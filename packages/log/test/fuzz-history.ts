@@ -146,6 +146,7 @@ class HistoryRun {
     const dice = this.#dice;
     const last = lastOf(state);
     const choice = dice.between(0, 99);
+    if (choice > 95) return { type: "startFile" };
     if (choice < 4 && this.#committed > state.start.index) {
       return { type: "compact", index: dice.between(state.compactedTo, Math.max(state.compactedTo, this.#committed)) };
     }
@@ -280,6 +281,7 @@ function baseOf(state: ModelState, log: DiskLog): number {
 
 function textOf(call: Call): string {
   if (call.type === "compact") return `compact ${call.index}`;
+  if (call.type === "startFile") return "start a file";
   if (call.type === "reset") return `reset ${call.base.index}:${call.base.term}`;
   const list = call.entries.map(({ index, term, payload }) => `${index}:${term}(${payload.length})`).join(" ");
   const { hardState } = call;

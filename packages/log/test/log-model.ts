@@ -11,6 +11,7 @@ import {
 export type Call =
   | ({ readonly type: "append" } & LogWrite)
   | { readonly type: "compact"; readonly index: number }
+  | { readonly type: "startFile" }
   | { readonly type: "reset"; readonly base: LogPosition };
 
 /** A log as plain data. The base of the real log is at most `compactedTo`. */
@@ -40,11 +41,13 @@ export function entriesOf(from: number, to: number, term: number, bytes?: number
 
 export function perform(log: LogStore, call: Call): Promise<void> {
   if (call.type === "append") return log.append(call);
+  if (call.type === "startFile") return log.startFile!();
   return call.type === "compact" ? log.compact(call.index) : log.reset(call.base);
 }
 
 /** The state after a completed call. */
 export function after(state: ModelState, call: Call): ModelState {
+  if (call.type === "startFile") return state;
   if (call.type === "compact") return { ...state, compactedTo: Math.max(state.compactedTo, call.index) };
   if (call.type === "reset") {
     return { ...state, start: call.base, compactedTo: call.base.index, entries: [] };

@@ -52,6 +52,7 @@ const METHODS: Record<string & keyof Omit<DiskLog, "recovery">, (last: LogPositi
   lastIndex: () => [],
   markRepaired: () => [],
   repairPoint: () => [],
+  startFile: () => [],
 };
 const WITH_ARGUMENTS = Object.entries(METHODS).filter(([, right]) => right(LOG_START).length > 0);
 

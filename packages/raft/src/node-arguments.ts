@@ -81,6 +81,7 @@ const checkOptions = accepts.fields<RaftNodeOptions<unknown>>({
   addressOf: optional(checkFunction),
   acceptsUnknown: optional(checkFunction),
   checkCommand: optional(checkFunction),
+  isPurge: optional(checkFunction),
   onApplied: optional(checkFunction),
   onStatus: optional(checkFunction),
   onRestored: optional(checkFunction),

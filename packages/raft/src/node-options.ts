@@ -65,6 +65,8 @@ export interface RaftNodeOptions<R> {
   readonly acceptsUnknown?: (from: NodeId, membership: Membership) => boolean;
   /** Throws for an invalid command, so that it never gets into the log. `proposeAll` leaves this check to its `prepare`. */
   readonly checkCommand?: (payload: Uint8Array) => void;
+  /** True for a command that erases data from the state. Soon after it is applied, the log and the snapshots from before it are removed. */
+  readonly isPurge?: (payload: Uint8Array) => boolean;
   /** Called with applied entries and their results, in order. Must not throw. */
   readonly onApplied?: (entries: readonly LogEntry[], results: readonly (R | undefined)[]) => void;
   /** Called when role, term, leader, or membership changes. Must not throw. */

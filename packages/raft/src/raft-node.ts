@@ -19,6 +19,7 @@ import { RaftCore } from "./core/core.ts";
 import { assertCommands } from "./core/message-check.ts";
 import { byPeer, type Ready } from "./core/ready.ts";
 import type { CoreStatus } from "./core/status.ts";
+import { Eraser } from "./eraser.ts";
 import { MemberPeers } from "./member-peers.ts";
 import {
   checkedCommand,
@@ -70,6 +71,7 @@ export class RaftNode<R = unknown> {
   readonly #compactor: Compactor;
   readonly #snapshotSender: SnapshotSender;
   readonly #scrubber: Scrubber;
+  readonly #eraser: Eraser | undefined;
   readonly #work = new PendingWork((error) => this.#fail(error));
   readonly #peers: MemberPeers | undefined;
   /** Resolves when the newest log write has ended. */
@@ -159,6 +161,8 @@ export class RaftNode<R = unknown> {
     });
     if (options.connectsToMembers !== false) this.#peers = new MemberPeers(this.id, this.#core, transport);
     this.#scrubber.start();
+    const { isPurge } = options;
+    this.#eraser = isPurge && new Eraser({ ...components, isPurge, sender: this.#snapshotSender, work: this.#work });
     const { term, membership } = this.#status;
     // A new cluster has no leader to wait for, so its first member campaigns at once.
     if (term === 0 && membership.members.find(({ voter }) => voter)?.id === options.id) {
@@ -309,6 +313,7 @@ export class RaftNode<R = unknown> {
     this.#age.stop();
     this.#snapshotSender.stop();
     void this.#scrubber.stop();
+    this.#eraser?.stop();
     const stopped = (): DisterError => new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
     this.#proposals.rejectAll(unknownOutcome);
     this.#appliedWaiters.rejectAll(stopped);
@@ -442,6 +447,7 @@ export class RaftNode<R = unknown> {
     this.#options.onApplied?.(entries, results);
     this.#appliedWaiters.applied(last);
     this.#compactor.applied(entries, (error) => this.#fail(error));
+    this.#eraser?.applied(entries);
     if (this.#core.hasReady) this.#schedule();
   }
 

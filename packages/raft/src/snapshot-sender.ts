@@ -58,6 +58,10 @@ export class SnapshotSender {
     return this.#heldFrom;
   }
 
+  get isSending(): boolean {
+    return this.#transferCount > 0;
+  }
+
   /**
    * Sends a snapshot.
    * @param leaderTerm - called when the snapshot is ready; returns null if this node is no longer the leader.

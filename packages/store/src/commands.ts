@@ -6,7 +6,7 @@ import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter } from "./codec/bytes.ts";
 import { type Codec, chars, checkedEncode, TIME_BYTES, text, time, uint } from "./codec/codec.ts";
-import { optional, struct, union } from "./codec/composite.ts";
+import { type Fields, optional, struct, union } from "./codec/composite.ts";
 import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
 import { KEY_COMMANDS } from "./keys/commands.ts";
 import { LEASE_COMMANDS } from "./leases/commands.ts";
@@ -36,15 +36,20 @@ export const COMMANDS: CommandDefinitions<Command["type"], State> = {
 const VERSION = 7;
 const LOG_TIME_AT = 2;
 
-export const STAMPED_COMMAND: Codec<StampedCommand> = struct<StampedCommand>({
+const STAMP: Fields<Omit<StampedCommand, "command">> = {
   timeMs: time,
   wallMs: time,
   // `opaqueRequestId` can add one character to the longest key.
   requestId: chars(LIMITS.requestIdCharsMax + 1),
   authorization: optional(struct<Authorization>({ token: text(0, TOKEN_ID_BYTES), rulesIndex: uint() })),
   fingerprint: optional(uint()),
+};
+
+export const STAMPED_COMMAND: Codec<StampedCommand> = struct<StampedCommand>({
+  ...STAMP,
   command: union<Command>(COMMANDS),
 });
+const STAMPED_TAG = struct<Omit<StampedCommand, "command"> & { tag: number }>({ ...STAMP, tag: uint() });
 
 export function definitionOf({ type }: Command): Omit<CommandDefinition<Command, State>, "codec"> {
   // The compiler cannot relate the type of a command to that of its definition.
@@ -126,6 +131,13 @@ export function decodeCommand(payload: Uint8Array): StampedCommand {
   } catch (error) {
     throw error instanceof BytesError ? new DisterError("DISTER_ERR_COMMAND", { reason: error.message }) : error;
   }
+}
+
+/** Returns true if a valid payload is an explicit purge. It reads only up to the tag, so it is cheap enough for every entry. */
+export function isPurge(payload: Uint8Array): boolean {
+  const input = new ByteReader(payload);
+  input.byte();
+  return STAMPED_TAG.read(input).tag === COMMANDS.kvPurge.tag;
 }
 
 /** Replaces the times of a valid payload in place, so that the leader does not encode a forwarded command again. */

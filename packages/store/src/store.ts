@@ -81,6 +81,8 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   #isDamaged = false;
   /** True if damage was found in the database file, and the file has not been replaced yet. */
   #isFileDamaged = false;
+  /** True while another process keeps commits in the write-ahead log. The file is incomplete without it, so it is not replaced. */
+  #isSyncBlocked = false;
   #fileNumber: number | undefined = 0;
   /** True if the store has stopped at an entry that it could not decode. The state before that entry can still be saved. */
   #hasRefusedEntry = false;
@@ -233,14 +235,18 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     if (this.#isDamaged) throw this.#stopped;
     try {
       await this.#repairing(async () => {
+        const wasBlocked = this.#isSyncBlocked;
+        // A purge is not committed to the old file. After a crash, it is then applied again, and asks for a new file again.
+        if (this.#hasPurgedValues() && !wasBlocked && (await this.#rewriteIfRoom())) return;
         const position = this.state.applied;
         if (this.#durable.index === position.index) return;
         // Write an in-memory database without yielding, so that `image` never sees a half-written checkpoint.
         const scheduler = this.#options.path === MEMORY_PATH ? undefined : this.#scheduler;
         await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
-        if (!(await this.#persister.commit())) return;
+        this.#isSyncBlocked = !(await this.#persister.commit());
+        if (this.#isSyncBlocked) return;
         this.#durable = position;
-        if (this.state.history.needsNewDatabase && this.#options.path !== MEMORY_PATH) await this.#rewriteIfRoom();
+        if (this.#hasPurgedValues() && wasBlocked) await this.#rewriteIfRoom();
       });
     } catch (error) {
       this.#hasRefusedEntry = false;
@@ -265,14 +271,21 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#logger.warn("database written again from memory", { path, index: this.#durable.index });
   }
 
+  #hasPurgedValues(): boolean {
+    return this.state.history.needsNewDatabase && this.#options.path !== MEMORY_PATH;
+  }
+
   /**
    * Rewrites the database after a purge, but only if the disk has room; otherwise a later checkpoint tries again. A failed
    * rewrite stops the store, and any writer could cause that by asking for a purge.
+   * @returns true if the database was rewritten.
    */
-  async #rewriteIfRoom(): Promise<void> {
+  async #rewriteIfRoom(): Promise<boolean> {
     const { path } = this.#options;
-    if (await hasRoomForRewrite(path)) await this.#rewrite();
+    const hasRoom = await hasRoomForRewrite(path);
+    if (hasRoom) await this.#rewrite();
     else this.#logger.warn("no disk space to erase purged values from the database", { path });
+    return hasRoom;
   }
 
   /** Writes the whole in-memory state to a new database file, which then replaces the current file. */

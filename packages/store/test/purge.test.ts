@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { linkSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Command, logIdOf } from "@dister/types";
 import { NEW_LEASE, type TxnOperation } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
-import type { Store } from "../src/index.ts";
+import { encodeCommand, type Store } from "../src/index.ts";
+import { isPurge } from "../src/internal.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { commandEntry, drain, open, transfer } from "./harness.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -50,6 +51,25 @@ test.each([
   await store.close();
   const reopened = await open(path);
   expect([await placesWithMarker(reopened), reopened.kv("k"), reopened.kv("other")?.version]).toEqual([[], current, 2]);
+});
+
+test("a crash before the new database is in place leaves a state that applies the purge again", async () => {
+  const directory = temporaryDirectory().path;
+  const store = await open(join(directory, "state.db"));
+  await run(store, set(MARKER));
+  await store.checkpoint();
+  linkSync(join(directory, "state.db"), join(directory, "replaced.db"));
+  await run(store, DELETE, PURGE);
+  await store.checkpoint();
+  expect([store.durable().index, (await open(join(directory, "replaced.db"))).applied().index]).toEqual([3, 1]);
+});
+
+test("only an explicit purge makes a member clear its files", () => {
+  const stamps = { requestId: "r", authorization: { token: "t", rulesIndex: 23 }, fingerprint: 23 };
+  const automatic = txn({ type: "put", key: "k", value: "", autoPurge: true });
+  for (const command of [PURGE, DELETE, automatic]) {
+    for (const more of [{}, stamps]) expect(isPurge(encodeCommand({ command, ...more }))).toBe(command === PURGE);
+  }
 });
 
 test.each<[string, Command]>([

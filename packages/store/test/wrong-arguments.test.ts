@@ -14,7 +14,14 @@ import { temporaryDirectory } from "./temporary-directory.ts";
 
 const api = { ...entry, ...internal };
 /** These get only commands and paths that their caller has validated, and trust their arguments. */
-const TRUSTING = ["assertInstalled", "changesAccess", "commandGrowth", "commandStateVersion", "restampCommand"];
+const TRUSTING = [
+  "assertInstalled",
+  "changesAccess",
+  "commandGrowth",
+  "commandStateVersion",
+  "isPurge",
+  "restampCommand",
+];
 
 const MEMBERSHIP = { ...someMembership(1), stateVersion: STATE_VERSION };
 const ID = "00000000000000AB";

@@ -9,8 +9,7 @@ import { printable } from "../terminal/table.ts";
 
 export const PURGE = ["--purge", "Then erase all earlier versions, so that no rollback can return to them"] as const;
 
-export const COPIES_REMAIN =
-  "Copies remain in backups, and for a while in the files of the servers. If a password has leaked, change it.";
+export const COPIES_REMAIN = "Copies remain in older backups. If a password has leaked, change it.";
 
 /** Erases the earlier versions of keys. */
 export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {

@@ -18,6 +18,13 @@ test("a purge erases the earlier versions that still have variables, in the list
   expect(shop.get("now/head")).toEqual(head(version(4), { revision: 2, previous: erased(3), purgedBelow: 4 }));
 });
 
+test("a purge makes the servers clear their files, also when it is repeated", async () => {
+  const shop = new WrittenShop(erased(1), version(2));
+  const purgeKeys = vi.spyOn(shop.client.kv, "purge");
+  await purgeOf(shop);
+  expect(purgeKeys).toHaveBeenCalledOnce();
+});
+
 test("a purge after a rollback leaves the change rolled back", async () => {
   const shop = new WrittenShop(version(1));
   shop.store(version(2), { previous: undefined, isRolledBack: true });

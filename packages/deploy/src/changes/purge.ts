@@ -49,7 +49,10 @@ export async function purge(client: DeployClient, service: string, options: Purg
       purgedBelow,
     };
     const bake = continuedBake({ ...stored, head: next }, head.current, { newId: context.newId() });
-    if ((await context.write(unchanged(stored), [...rewrites, ...storeHead(stored, next, bake)])) !== undefined)
-      return lost;
+    if ((await context.write(unchanged(stored), [...rewrites, ...storeHead(stored, next, bake)])) === undefined)
+      continue;
+    // Only an explicit purge, of any key, makes the servers clear their files.
+    await client.kv.purge(listKey(deployKeys(service).versions, purgedBelow), { signal: options.signal });
+    return lost;
   }
 }

@@ -21,7 +21,14 @@ beforeEach(() => {
 
 function open(nodeId = "00000000000000AB"): StateFile {
   const identity = { group: "test", nodeId, clusterId: "" };
-  const context: LogContext = { fileSystem, logger: NO_LOGGER, directory: "/log", identity, tuning: LOG_DEFAULTS };
+  const context: LogContext = {
+    fileSystem,
+    logger: NO_LOGGER,
+    directory: "/log",
+    identity,
+    tuning: LOG_DEFAULTS,
+    canRepair: false,
+  };
   return new StateFile(context);
 }
 

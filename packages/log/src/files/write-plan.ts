@@ -93,6 +93,11 @@ export function planWrite(context: LogContext, start: PlanStart, write: LogWrite
   return new Planner(context, start).plan(write);
 }
 
+/** Returns the steps that complete the last file and create the next one. The last file must have an entry. */
+export function planNextFile(context: LogContext, start: PlanStart): WritePlan {
+  return new Planner(context, start).planNextFile();
+}
+
 class Planner {
   readonly #context: LogContext;
   readonly #start: PlanStart;
@@ -129,6 +134,12 @@ class Planner {
     if (hardState !== undefined) this.#end += HARD_STATE_RECORD_BYTES;
     this.#addRecords(from === 0 ? entries : entries.slice(from), partStart, hardState);
     this.#close(entries.at(-1)?.index ?? this.#start.lastIndex);
+    return { steps: this.#steps, files: this.#files, ends: this.#ends };
+  }
+
+  planNextFile(): WritePlan {
+    const { lastIndex } = this.#start;
+    this.#roll({ index: lastIndex, term: this.#start.termAt(lastIndex)! });
     return { steps: this.#steps, files: this.#files, ends: this.#ends };
   }
 

@@ -16,7 +16,7 @@ import type { LogContext } from "../files/log-context.ts";
 import type { LogFile } from "../files/log-file.ts";
 import { writeSeal } from "../files/seal.ts";
 import type { StateFile } from "../files/state-file.ts";
-import { type CompactStep, planWrite, type ResetStep, type WritePlan } from "../files/write-plan.ts";
+import { type CompactStep, planNextFile, planWrite, type ResetStep, type WritePlan } from "../files/write-plan.ts";
 import { basePosition } from "../format/file-header.ts";
 import { runsBetween, TermRuns } from "../format/term-runs.ts";
 import type { RecoveredLog } from "../recovery/recovery.ts";
@@ -192,6 +192,19 @@ export class DiskLog implements LogStore {
       const plan = planWrite(this.#context, this.#planStart(), write);
       this.#measure(plan);
       this.#publish(write, plan);
+      return this.#writer.push(plan.steps);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  startFile(): Promise<void> {
+    try {
+      this.#checkOpen();
+      // The last file has no entry, but it may not be on disk yet.
+      if (this.#files.at(-1)!.baseIndex > this.#lastIndex) return this.append({ entries: [] });
+      const plan = planNextFile(this.#context, this.#planStart());
+      this.#publish({ entries: [] }, plan);
       return this.#writer.push(plan.steps);
     } catch (error) {
       return Promise.reject(error);

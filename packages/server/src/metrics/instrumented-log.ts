@@ -82,6 +82,10 @@ export class InstrumentedLog implements LogStore {
     return this.#log.compact(index);
   }
 
+  async startFile(): Promise<void> {
+    await this.#log.startFile?.();
+  }
+
   reset(base: LogPosition): Promise<void> {
     return this.#log.reset(base);
   }

@@ -1,6 +1,7 @@
 import { listed } from "@dister/model/services";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft/internal";
 import { decodeCommand } from "@dister/store";
+import { isPurge } from "@dister/store/internal";
 import {
   type Command,
   type CommandOutcome,
@@ -385,6 +386,7 @@ export class MemberNode {
           return members.accepts(from, (isNewcomer && this.#formation.joined) || known);
         },
         checkCommand: decodeCommand,
+        isPurge,
         // Different for each member, so that a majority does not write checkpoints at the same time.
         compaction: { checkpointEntries: Math.round(COMPACTION_DEFAULTS.checkpointEntries * (0.8 + 0.2 * rng.next())) },
         onFatal: (error) => this.#options.onFatal(error),

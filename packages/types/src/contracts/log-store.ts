@@ -98,6 +98,8 @@ export interface LogStore {
    * continue.
    */
   compact(index: number): Promise<void>;
+  /** Completes the last file, so that `compact` can remove every entry that the log has now. Only a log with files needs this. */
+  startFile?(): Promise<void>;
   /**
    * Removes all entries and continues after `base`, durably; keeps the hard state. For a snapshot beyond the end of the
    * log.

@@ -71,9 +71,9 @@ test("openStore refuses a database with a lost value", async () => {
 });
 
 test("startReplica refuses a lost command that no other replica has", async () => {
-  const { port, release } = await reservePort();
-  onTestFinished(release);
-  const address = `127.0.0.1:${port}`;
+  const reserved = await reservePort();
+  onTestFinished(() => reserved.release());
+  const address = `127.0.0.1:${reserved.port}`;
   const storage = diskStorage(newDirectory(), TUNING);
   const stateMachine = { appliedIndex: "in-memory", apply: String, snapshot: () => "", restore: String } as const;
   const options = { address, bootstrap: [address], storage, network: tcpNetwork(), stateMachine, logger };

@@ -69,6 +69,10 @@ export class InstrumentedLog implements LogStore {
     return this.inner.compact(index);
   }
 
+  async startFile(): Promise<void> {
+    await this.inner.startFile?.();
+  }
+
   reset(base: LogPosition): Promise<void> {
     this.#listener.resetting(base);
     return this.inner.reset(base).then(() => this.#listener.resetDone());

@@ -1,6 +1,7 @@
 import { openLog } from "@dister/log";
 import { RaftNode } from "@dister/raft/internal";
 import { openStore } from "@dister/store";
+import { isPurge } from "@dister/store/internal";
 import type { CrashChoice } from "@dister/testing";
 import {
   type Clock,
@@ -145,6 +146,7 @@ export class Machine implements Host {
           bootstrapMembership: this.bootstrap.members.some(({ id }) => id === this.id) ? this.bootstrap : NO_MEMBERSHIP,
           raft: settings.raft,
           compaction: settings.compaction,
+          isPurge,
           onFatal: (error) => process.fail(error),
           onStatus: () => process.statusChanged(),
           onRestored: () => process.restored(),

@@ -19,8 +19,11 @@ const TRUSTING = [
   "changesAccess",
   "commandGrowth",
   "commandStateVersion",
+  "instanceRevision",
   "isPurge",
+  "memberIdByName",
   "restampCommand",
+  "roleRevision",
 ];
 
 const MEMBERSHIP = { ...someMembership(1), stateVersion: STATE_VERSION };

@@ -87,7 +87,7 @@ test.each(
 
 /** Their last argument is a list of one kind of thing, a command line, or the flags of disterd, which refuses other words. */
 const WITH_LISTS = [
-  ...["kv purge", "kv rm", "node add", "node rm", "token create", "role set", "rollout route", "invite"],
+  ...["kv purge", "kv rm", "node add", "node rm", "token create", "role add", "role set", "rollout route", "invite"],
   ...["deploy", "env set", "env unset", "scale", "keypair export", "exec"],
   ...["run", "lock", "elect", "help"],
   ...["recover", "node reset", "token reset", "snapshot restore"],

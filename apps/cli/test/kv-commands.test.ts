@@ -276,7 +276,7 @@ describe("earlier values", () => {
     expect(await dister("kv", "rollback", "a", "5")).toBe(0);
     expect(sent().at(-1)).toEqual([
       "POST",
-      "/api/v1/batch/set-keys?ifModifyIndex=9&message=rollback%20to%20index%205",
+      "/api/v1/batch/set-keys?ifModifyIndex=9&flags=0&keep=true&message=rollback%20to%20index%205",
       { a: "one\n" },
     ]);
   });
@@ -284,7 +284,11 @@ describe("earlier values", () => {
   test("of a deleted key are written only if it is still missing", async () => {
     api.on("GET /api/v1/history/a", { current: null, versions });
     expect(await dister("kv", "rollback", "a", "-m", "why")).toBe(0);
-    expect(sent().at(-1)).toEqual(["POST", "/api/v1/batch/set-keys?ifAbsent=true&message=why", { a: "one\ntwo\n" }]);
+    expect(sent().at(-1)).toEqual([
+      "POST",
+      "/api/v1/batch/set-keys?ifAbsent=true&flags=0&keep=true&message=why",
+      { a: "one\ntwo\n" },
+    ]);
     expect(await dister("kv", "rollback", "a", "6")).toBe(2);
     expect(io.err).toContain('has no earlier value with the index 6. List the indexes with "dister kv history"');
   });

@@ -34,5 +34,7 @@ test("--quota takes numbers with units, and refuses other text", async () => {
   for (const wrong of ["much", "byte=1", "leases=1KiB"]) {
     expect(await run(["role", "set", "r", "kv:read", "--quota", wrong], io)).toBe(2);
   }
-  expect(bodies()).toEqual([{ name: "r", rules: ["kv:read"], quota: { bytes: 2 * 2 ** 20, leases: 5, claims: 1 } }]);
+  expect(bodies()).toEqual([
+    { name: "r", revision: "none", rules: ["kv:read"], quota: { bytes: 2 * 2 ** 20, leases: 5, claims: 1 } },
+  ]);
 });

@@ -38,8 +38,8 @@ function service(name: string, instances: Partial<ServiceInstance>[]): Service {
 
 const SERVICES = [
   service("web", [
-    { host: "127.0.0.2", tags: ["V1.2"] },
-    { host: "127.0.0.2", port: 81, weight: 25 },
+    { host: "127.0.0.2", tags: ["V1.2"], consul: {} },
+    { host: "127.0.0.2", port: 81, weight: 25, consul: {} },
     { host: "::1", health: "warning", consul: { warningWeight: 1 } },
     { host: "127.0.0.3", health: "critical" },
     { host: "127.0.0.4", mode: "draining" },

@@ -6,7 +6,7 @@ import { machine, NAME, type Setup } from "./heard-machine.ts";
 import { type LeaderBench, SELF } from "./leader-bench.ts";
 
 const TTL_MS = 10_000;
-const AT_MEMBER = { agent: undefined, member: SELF.id, host: "127.0.0.1" };
+const AT_LOOPBACK = { agent: undefined, host: "127.0.0.1" };
 
 /** Each way in which a program shows that it runs. */
 const SIGNS = {
@@ -38,7 +38,8 @@ describe.each(Object.entries(SIGNS))("a program with %s", (_name, sign) => {
 
   test.each([
     ["its agent", {}],
-    ["the member on its machine", AT_MEMBER],
+    ["the member that has registered it", { ...AT_LOOPBACK, member: SELF.id }],
+    ["the member on the machine that it names", { ...AT_LOOPBACK, local: SELF.address.host }],
   ])("is critical soon after its TTL if %s was heard, although its port accepts", async (_node, more) => {
     const { beat, use } = await program(more);
     await beat(TTL_MS + 2_000);

@@ -5,6 +5,7 @@ import { Histories } from "./clients/histories.ts";
 import { LeaseClient } from "./clients/lease-client.ts";
 import { ServiceClient } from "./clients/service-client.ts";
 import { TokenClient } from "./clients/token-client.ts";
+import { UpgradeClient } from "./clients/upgrade-client.ts";
 import { FaultSchedule } from "./faults/fault-schedule.ts";
 import { type Fault, planFaults } from "./faults/plan.ts";
 import { runProgressPhase } from "./progress-phase.ts";
@@ -101,7 +102,8 @@ async function simulate(
   const { simulation, settings } = cluster;
   startMachines(cluster);
   const schedule = new FaultSchedule(cluster, faults);
-  const clients: { stop(): void; readonly done: Promise<unknown> }[] = hasServices ? [new ServiceClient(cluster)] : [];
+  const clients: { stop(): void; readonly done: Promise<unknown> }[] = [];
+  if (hasServices) clients.push(new ServiceClient(cluster), new UpgradeClient(cluster));
   for (let number = 0; number < settings.clients; number++) clients.push(new Client(cluster, histories, number));
   for (let number = 0; number < settings.leaseClients; number++) clients.push(new LeaseClient(cluster, number));
   if (settings.hasTokens) clients.push(new TokenClient(cluster));

@@ -1,5 +1,5 @@
 import { isDisterError, type Membership } from "@dister/types";
-import { membershipOf } from "@dister/types/internal";
+import { membershipOf, withMembers } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import { NORMAL_DISK } from "../simulation/disk.ts";
 import type { Machine } from "../simulation/machine.ts";
@@ -20,9 +20,11 @@ function changeMembers(
   const membership = edit(process.status.membership);
   if (membership === null) return;
   process.run(() => {
-    process.raft!.changeMembership(membership).catch((error: unknown) => {
-      if (!isDisterError(error)) simulation.fail(error as Error);
-    });
+    process
+      .raft!.changeMembership(withMembers(process.status.membership, membership.members))
+      .catch((error: unknown) => {
+        if (!isDisterError(error)) simulation.fail(error as Error);
+      });
   });
 }
 

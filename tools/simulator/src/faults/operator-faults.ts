@@ -1,5 +1,5 @@
 import { isDisterError, type LogStore, type Member, type Membership } from "@dister/types";
-import { membershipOf } from "@dister/types/internal";
+import { membershipOf, withMembers } from "@dister/types/internal";
 import { type Cluster, memberAt } from "../simulation/cluster.ts";
 import type { Process } from "../simulation/process.ts";
 import type { FaultInjector } from "./fault-injector.ts";
@@ -12,7 +12,7 @@ function changeMembers(cluster: Cluster, edit: (membership: Membership, leader: 
   leader.run(() => {
     const membership = edit(leader.status.membership, leader);
     if (membership === null) return;
-    leader.raft!.changeMembership(membership).catch((error: unknown) => {
+    leader.raft!.changeMembership(withMembers(leader.status.membership, membership.members)).catch((error: unknown) => {
       if (!isDisterError(error)) simulation.fail(error as Error);
     });
   });

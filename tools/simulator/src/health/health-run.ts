@@ -101,7 +101,7 @@ export class HealthRun {
         await this.#add(present);
         await (this.#random.chance(0.5) ? this.#remove(instances) : instances.forEach(crash));
       },
-      "crashes of programs": () => this.#some(instances).forEach(crash),
+      "crashes of programs": () => this.#crash(this.#some(instances)),
       "removals of a program with its script": () => {
         for (const instance of this.#some(instances)) {
           crash(instance);
@@ -160,6 +160,17 @@ export class HealthRun {
       const instance = this.#site.add({ ...kind, service: SERVICE, machine });
       this.#world.count(`registrations by ${kind.way}`);
       await start(instance, this.#client);
+    }
+  }
+
+  /** A lease or a report that runs out beside a running node, or with a closed port, shows that its program has ended. */
+  #crash(instances: readonly Instance[]): void {
+    const site = this.#site;
+    for (const instance of instances) {
+      const hasTtl = instance.way === "library" || instance.check === "ttl";
+      const isNoticed = site.passes(instance) && hasTtl && (instance.way !== "operator" || !site.hasBeenBlind);
+      crash(instance);
+      if (isNoticed) instance.lastSeen = "failing";
     }
   }
 

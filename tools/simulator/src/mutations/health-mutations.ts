@@ -28,6 +28,22 @@ const BUGS: readonly PlantedBug[] = [
     replace: "if (false)",
   },
   {
+    name: "dead-last-resort",
+    bug: "a program that has ended beside a running node stays a last resort",
+    rule: "live-instances",
+    file: "server/src/features/health/silent-instances.ts",
+    find: "if (!isOwnSilence && !isRefused) return undefined;",
+    replace: "if (true) return undefined;",
+  },
+  {
+    name: "cut-ends-last-resort",
+    bug: "a program whose machine is cut off counts as having fallen silent itself",
+    rule: ["live-instances", "false-alarms"],
+    file: "server/src/features/health/silent-instances.ts",
+    find: "this.#nodes.wasHeardThroughout(node, expiry)",
+    replace: "true",
+  },
+  {
     name: "machine-checks-ignored",
     bug: "callers get an instance whose machine fails its check",
     rule: "live-instances",

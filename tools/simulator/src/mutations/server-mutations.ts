@@ -165,4 +165,14 @@ export const TOKEN_MUTATIONS: readonly Mutation[] = [
     seedsMax: 20,
     detectedBy: ["19-authorized-writes"],
   },
+  {
+    name: "revision-ignored",
+    bug: "a write of an instance succeeds although its revision is old",
+    file: "packages/store/src/core/revisions.ts",
+    find: "revision === expected ||",
+    replace: "true ||",
+    seedsMax: 20,
+    detectedBy: ["conditional-writes"],
+    hasServices: true,
+  },
 ];

@@ -58,6 +58,7 @@ export const COVERAGE_GOALS = [
 export const SERVICE_GOALS = [
   "instance unreachable",
   "service command rejected by the state machine",
+  "conditional write after a raise of the state version",
   "lock with waiting claims",
 ] as const;
 

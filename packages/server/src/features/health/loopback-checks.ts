@@ -19,7 +19,7 @@ export function loopbackLocator(self: NodeId, members: () => readonly Member[], 
 /**
  * Sets `member` on each instance in a command that is checked at a loopback address. Only that member can run the check, because
  * the address means a different machine on every other member. A `member` that such an instance already names is kept. An
- * instance at loopback that has a lease or a `ttl` check gets it too, if there is one, because the member is the node on its machine.
+ * instance at loopback that has a lease or a `ttl` check, and does not name its machine, gets it too, if there is one, because the member is the node on its machine.
  * Other instances, and those with an agent, get no `member`.
  * @param member - the member on the machine that received the command; undefined for none.
  * @param loopbackNames - the other names that mean loopback on that machine.
@@ -45,8 +45,10 @@ export function withCheckingMember(
   return { ...command, services };
 }
 
-function isRenewedAtLoopback({ host = "", lease, checks }: InstanceConfig): boolean {
-  return isOwnMachine(host) && (lease !== undefined || checks.some(({ type }) => type === "ttl"));
+function isRenewedAtLoopback({ host = "", local, lease, checks }: InstanceConfig): boolean {
+  return (
+    local === undefined && isOwnMachine(host) && (lease !== undefined || checks.some(({ type }) => type === "ttl"))
+  );
 }
 
 /** The first loopback address at which an instance is checked. */

@@ -149,8 +149,13 @@ export class SilentInstances {
     }
   }
 
+  #memberAt(host: string | undefined): NodeId | undefined {
+    if (host === undefined) return undefined;
+    return this.#parts.raft.status().membership.members.find(({ address }) => address.host === host)?.id;
+  }
+
   #endOf({ service, instance }: KnownInstance, { expiry, isRefused }: Silence) {
-    const node = instance.agent ?? instance.member;
+    const node = instance.agent ?? instance.member ?? this.#memberAt(instance.local);
     const isOwnSilence = node !== undefined && expiry !== undefined && this.#nodes.wasHeardThroughout(node, expiry);
     if (!isOwnSilence && !isRefused) return undefined;
     const end: LastResortEnd = { service, id: instance.id, untilMs: instance.lastResortUntilMs! };

@@ -20,7 +20,14 @@ export interface CachedWatchParts {
   readonly forwarder: Pick<Forwarder, "read">;
   readonly heartbeat: Pick<
     Heartbeat,
-    "following" | "isFresh" | "isFailingOver" | "minLogId" | "confirmedMs" | "isLarge" | "routineMs"
+    | "following"
+    | "isFresh"
+    | "isFailingOver"
+    | "isChangingCluster"
+    | "minLogId"
+    | "confirmedMs"
+    | "isLarge"
+    | "routineMs"
   >;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -156,7 +163,7 @@ export class CachedWatch<T extends Copy = Copy> {
     return this.#until(holdMs, () => {
       if (this.includes(logId) || this.#isClosed || this.#denial) return true;
       const isBehind = this.#logId !== undefined && this.#logId < logId;
-      if (heartbeat.following === null) return !(isBehind && heartbeat.isFailingOver);
+      if (heartbeat.following === null) return !(isBehind ? heartbeat.isFailingOver : heartbeat.isChangingCluster);
       if (this.#isSuspended) this.connect();
       else if (this.#isLive && heartbeat.isFresh) this.#catchUp(this.#run!);
       return false;

@@ -13,7 +13,7 @@ interface ClientCatalogParts {
   readonly cache: WatchCache;
   readonly reads: Pick<ClientReads, "ready">;
   readonly servers: () => readonly NodeInfo[];
-  readonly heartbeat: Pick<Heartbeat, "isLarge" | "machineCount" | "isFresh" | "ageMs" | "logId">;
+  readonly heartbeat: Pick<Heartbeat, "isLarge" | "machineCount" | "isFresh" | "isChangingCluster" | "ageMs" | "logId">;
   readonly logger: Logger;
 }
 
@@ -63,7 +63,7 @@ export class ClientCatalog {
   }
 
   /** Resolves when the data for a question can be read. Without such data, the catalog is empty and stale. */
-  async catalogOf(subject: Subject): Promise<Catalog> {
+  async catalogOf(subject: Subject, mayRepeat = true): Promise<Catalog> {
     const { cache, reads, heartbeat } = this.#parts;
     const watch = cache.kept ?? this.#watchOf(subject);
     if (watch === undefined) return this.#emptyCatalog(subject !== undefined || !heartbeat.isFresh);
@@ -74,6 +74,8 @@ export class ClientCatalog {
       if (watch === cache.kept && typeof subject === "object") this.#remember(subject.name, watch.copy);
       return catalogOf(watch, metadata?.stale === true);
     } catch (error) {
+      // The change to a restored cluster closes the watch for which a question is waiting.
+      if (error === NOT_CACHED && mayRepeat && heartbeat.isChangingCluster) return this.catalogOf(subject, false);
       if (error === NOT_CACHED) return this.#emptyCatalog(true);
       if (error !== watch.denial) throw error;
       if (!this.#isDenied && watch !== cache.kept) this.#warn(error);

@@ -89,6 +89,8 @@ export class Heartbeat {
   reset(): void {
     this.#lose("the cluster was replaced");
     this.#last = undefined;
+    this.#startFailover();
+    this.tryNow();
   }
 
   /** Ends the pause between two attempts to find a server. Call it when a connection has opened. */
@@ -180,10 +182,15 @@ export class Heartbeat {
     return this.#following !== null && this.#parts.clock.nowMs() - this.#sentMs <= HEARTBEAT_SILENT_MS_MAX;
   }
 
-  /** True if the followed server was lost less than a second ago, and any server is still connected. */
+  /** True if the followed server was lost, or the cluster replaced, less than a second ago, and any server is still connected. */
   get isFailingOver(): boolean {
     const { servers, self } = this.#parts;
     return this.#failover !== undefined && servers.ranked(self).length > 0;
+  }
+
+  /** True from the change to a restored cluster, which empties the cache, until a server answers or a second has passed. */
+  get isChangingCluster(): boolean {
+    return this.#last === undefined && this.isFailingOver;
   }
 
   async #run(): Promise<void> {
@@ -246,11 +253,17 @@ export class Heartbeat {
     logger.warn("following no server", { reason });
     this.#following = null;
     this.#lostMs = clock.nowMs();
+    this.#startFailover();
+    onFollowing();
+  }
+
+  #startFailover(): void {
+    const { clock, onFollowing } = this.#parts;
+    this.#failover?.cancel();
     this.#failover = clock.setTimer(FAILOVER_MS, () => {
       this.#endFailover();
       onFollowing();
     });
-    onFollowing();
   }
 
   #endFailover(): void {

@@ -105,6 +105,12 @@ export class Servers {
     return this.connected.length === 0 || nowMs - (this.#leaderlessSinceMs ?? nowMs) >= LEADERLESS_MS;
   }
 
+  /** True if the followed cluster is lost, and a server of one that could replace it has been found. */
+  get mayBeReplaced(): boolean {
+    const isSuccessor = (cluster: ClusterId) => cluster !== this.#cluster && isSameLineage(cluster, this.#cluster);
+    return this.cluster !== "" && this.isLost && [...this.#clusters].some(isSuccessor);
+  }
+
   /**
    * Switches to a cluster that was restored or recovered from the same data, if the followed cluster is lost. The other cluster
    * must have a leader, because a leftover server of an earlier cluster belongs to the lineage too. Call this periodically.

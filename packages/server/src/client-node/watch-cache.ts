@@ -186,7 +186,8 @@ export class WatchCache {
   }
 
   get #canOpen(): boolean {
-    return this.bytesMax > 0 && this.#parts.heartbeat.following !== null;
+    const { heartbeat } = this.#parts;
+    return this.bytesMax > 0 && (heartbeat.following !== null || heartbeat.isChangingCluster);
   }
 
   /** Services come first, because drains wait for their watches. */

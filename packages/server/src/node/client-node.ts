@@ -329,12 +329,13 @@ export class ClientNode {
     });
   }
 
-  /** In a large cluster, the servers are asked only rarely, and when the members have changed. */
+  /** In a large cluster, the servers are asked only rarely, when the members have changed, and while a restored cluster elects its leader. */
   async #askForPeers(): Promise<void> {
     const heartbeat = this.#heartbeat;
     const nowMs = this.#components.clock.nowMs();
     const memberIds = heartbeat.memberIds.join();
-    if (heartbeat.isLarge && nowMs < this.#asked.dueMs && memberIds === this.#asked.memberIds) return;
+    const isUnchanged = memberIds === this.#asked.memberIds && !this.#servers.mayBeReplaced;
+    if (heartbeat.isLarge && nowMs < this.#asked.dueMs && isUnchanged) return;
     this.#asked = { dueMs: nowMs + heartbeat.routineMs(REFRESH_MS), memberIds };
     await this.discovery.refresh(heartbeat.isLarge);
   }

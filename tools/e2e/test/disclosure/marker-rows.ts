@@ -171,6 +171,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "token create": ["dister token create ci$N --deploy shop"],
   "token rm": [fails("dister token rm DB=$PLAIN", /token/)],
   "role set": ["dister role set readers kv:read"],
+  "role add": ["dister role add readers kv:read"],
   "role rm": ["dister role set readers kv:read; dister role rm readers"],
   "owner rm": ["dister owner rm root --dry-run"],
   "node add": [fails("dister node add 127.0.0.1:1", /127/)],

@@ -1,3 +1,4 @@
+import { drawSuccessorId } from "@dister/server/internal";
 import type { Store } from "@dister/store";
 import { STATE_VERSION, startIndex } from "@dister/store/internal";
 import { MemoryLogStore, MemoryNetwork } from "@dister/testing";
@@ -21,6 +22,7 @@ export class Cluster {
   servers: readonly Server[] = [];
   readonly #simulation: Simulation;
   readonly #random: Random;
+  #id = "";
   readonly #all: Server[] = [];
   /** Servers that are cut off from the others, or have slow links. */
   readonly #disturbed = new Set<Server>();
@@ -68,6 +70,7 @@ export class Cluster {
     const membership = membershipOf(members, STATE_VERSION);
     if (backup !== undefined) {
       state.renumber(startIndex({ index: state.applied().index, dataMs: backup.timeMs, nowMs: this.#wallMs }));
+      state.doubtResults(Math.round(this.#wallMs));
     }
     await state.checkpoint();
     const logs = await Promise.all(members.map(() => startLog(state, backup && membership)));
@@ -75,7 +78,8 @@ export class Cluster {
       for (const listener of this.listeners) listener(event);
     });
     const parts = { simulation: this.#simulation, network: this.network, history, random: this.#random };
-    const cluster = { clusterId: hexIdOf(this.#random.bytes(8)), membership };
+    this.#id = backup === undefined ? hexIdOf(this.#random.bytes(8)) : drawSuccessorId(this.#id, this.#random);
+    const cluster = { clusterId: this.#id, membership };
     for (const server of this.servers) server.retire();
     this.histories.push(history);
     this.servers = members.map((member, at) => new Server(parts, { member, cluster, log: logs[at]!, state }));

@@ -11,7 +11,7 @@ import { ask, disagreements } from "./agreement.ts";
 import { boot, crash, remove, start, TTL_MS } from "./programs.ts";
 import { promoteReplica, reuseAddress } from "./replacements.ts";
 import { DISK_SCRIPT, type Instance, SERVICE, Site, WAYS } from "./site.ts";
-import { flap, losePower, reboot, troubleNode } from "./timed-events.ts";
+import { flap, losePower, reboot, restore, troubleNode } from "./timed-events.ts";
 
 const EVENTS = 6;
 /** These events are drawn more often, because their rules apply only to a machine that no earlier event has harmed. */
@@ -61,7 +61,7 @@ export class HealthRun {
   }
 
   async run(): Promise<void> {
-    for (const server of this.#world.cluster.servers) await this.#startServer(server);
+    await this.#startServers();
     for (const machine of this.#machines) {
       machine.probe = (check) => this.#site.probe(machine, check);
       machine.files.set("disk.json", { check: { name: "disk", args: [DISK_SCRIPT], interval: "2s" } });
@@ -124,6 +124,7 @@ export class HealthRun {
       "losses of a server": () => {
         if (servers.filter(({ running }) => running).length === 3) this.#random.pick(servers).kill();
       },
+      restores: () => this.#renewing(() => restore(scene, [...present, scene.caller], () => this.#startServers())),
       repairs: () => this.#repair(),
     };
   }
@@ -200,10 +201,14 @@ export class HealthRun {
 
   async #repair(): Promise<void> {
     const { fullDisks, withoutScripts, blind, machinesOff, instances } = this.#site;
-    for (const server of this.#world.cluster.servers) if (!server.running) await this.#startServer(server);
+    await this.#startServers();
     for (const machine of machinesOff) await boot(machine);
     for (const faults of [fullDisks, withoutScripts, blind, machinesOff]) faults.clear();
     for (const instance of instances) if (instance.program === undefined) await start(instance, this.#client);
+  }
+
+  async #startServers(): Promise<void> {
+    for (const server of this.#world.cluster.servers) if (!server.running) await this.#startServer(server);
   }
 
   async #startServer(server: Server): Promise<void> {

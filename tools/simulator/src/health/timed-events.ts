@@ -13,6 +13,8 @@ const POLL_MS = 200;
 /** The time in which a port leaves the answers: if it refuses connections after its node has stopped, and if its machine is gone. */
 const REFUSING_MS = 1_000;
 const VANISHED_MS = 4_000;
+/** In a large cluster, a node asks only this rarely who runs at the address of a server that it knows. */
+const FOLLOWING_MS = 120_000;
 
 /** Shuts a machine down as systemd does, and starts it again. Its programs can end after the node, and start long after it. */
 export async function reboot(scene: Scene, machine: AgentMachine): Promise<void> {
@@ -92,6 +94,29 @@ export async function flap(scene: Scene, machines: readonly AgentMachine[]): Pro
   });
   await whileAsking(scene, Promise.all(links), (ports) => {
     if (hasPassing && ports.length === 0) world.fail("false-alarms", "while links come and go, DNS has no instance");
+  });
+}
+
+/** Replaces the servers by new ones, from a backup of this moment. @param nodes - those that must follow. */
+export async function restore(
+  scene: Scene,
+  nodes: readonly AgentMachine[],
+  startServers: () => Promise<void>,
+): Promise<void> {
+  const { world, site } = scene;
+  const hasPassing = [...site.instances].some((one) => site.passes(one));
+  const replace = async (): Promise<void> => {
+    const former = scene.caller.running!.node.cluster;
+    await world.cluster.create(await world.cluster.backup());
+    await startServers();
+    for (let waitedMs = 0; nodes.some(({ running }) => running!.node.cluster === former); waitedMs += POLL_MS) {
+      if (waitedMs > FOLLOWING_MS) world.fail("live-instances", "a node does not follow the restored cluster");
+      await wait(scene, POLL_MS);
+    }
+    await wait(scene, TTL_MS);
+  };
+  await whileAsking(scene, replace(), (ports) => {
+    if (hasPassing && ports.length === 0) world.fail("false-alarms", "during a restore, DNS has no instance");
   });
 }
 

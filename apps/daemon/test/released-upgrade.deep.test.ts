@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { STATE_VERSION } from "@dister/store/internal";
-import { Child } from "@dister/testing/internal";
+import { Child, reservePorts } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { relayedCluster } from "./relayed-cluster.ts";
 import { lastRelease } from "./upgrade/last-release.ts";
@@ -150,4 +150,31 @@ test("kv put works with 0.6.0 and before the finish, and keeps a lease afterward
   expect(await keepsLease()).toBe(false);
   await client.finishUpgrade();
   expect(await keepsLease()).toBe(true);
+});
+
+test("no command is refused for a field of state version 6, by 0.6.0 or before the finish, and a node can go back", async () => {
+  const [consulPort] = await reservePorts(1);
+  const cluster = await bootstrap(1, released.daemon);
+  cluster.extraArgs = [`--ConsulPort=${consulPort}`];
+  const dister = async (...argv: string[]): Promise<string> => {
+    const ended = await new Child([process.execPath, DISTER, ...argv, "--api", cluster.url(0)]).ended;
+    expect(ended, argv.join(" ")).toMatchObject({ code: 0 });
+    return ended.stdout;
+  };
+  const file = (name: string, text: string): string => {
+    writeFileSync(join(cluster.directory, name), text);
+    return join(cluster.directory, name);
+  };
+  for (const [round, program] of [released.daemon, PRESENT, released.daemon].entries()) {
+    await roll(cluster, [0], program);
+    await dister("service", "add", "web", `127.0.0.1:${round + 1}`, "--check", "none");
+    await dister("service", "add", file("web.json", await dister("service", "get", "web")));
+    await dister("role", "set", "readers", "kv:read");
+    await dister("role", "add", "readers", "observe");
+    await dister("kv", "put", "key", "old", "--ttl", "10m");
+    await dister("kv", "import", file("keys.jsonl", '{"key":"key","value":"new"}\n'), "--yes", "--force");
+    await dister("kv", "rollback", "key");
+    const put = () => fetch(`http://127.0.0.1:${consulPort}/v1/kv/consul`, { method: "PUT", body: String(round) });
+    await expect.poll(async () => (await put()).status).toBe(200);
+  }
 });

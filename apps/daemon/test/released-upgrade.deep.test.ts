@@ -158,7 +158,7 @@ test("no command is refused for a field of state version 6, by 0.6.0 or before t
   cluster.extraArgs = [`--ConsulPort=${consulPort}`];
   const dister = async (...argv: string[]): Promise<string> => {
     const ended = await new Child([process.execPath, DISTER, ...argv, "--api", cluster.url(0)]).ended;
-    expect(ended, argv.join(" ")).toMatchObject({ code: 0 });
+    expect(ended, `${argv.join(" ")}: ${ended.stderr}`).toMatchObject({ code: 0 });
     return ended.stdout;
   };
   const file = (name: string, text: string): string => {

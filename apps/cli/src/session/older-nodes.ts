@@ -7,6 +7,8 @@ import { isDisterError } from "@dister/types";
 export function withoutField<T>(name: string, repeat: () => Promise<T>): (error: unknown) => Promise<T> {
   return (error) => {
     const field = isDisterError(error, "DISTER_ERR_INVALID") ? String(error.details["field"]) : "";
-    return field === name || field.endsWith(`.${name}`) ? repeat() : Promise.reject(error);
+    // For example, `0.instances.0.revision (service "web")`.
+    const [path] = field.split(" ", 1);
+    return path!.split(".").at(-1) === name ? repeat() : Promise.reject(error);
   };
 }

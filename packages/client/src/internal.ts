@@ -2,3 +2,4 @@
 
 export { type ApiClient, connectToApi } from "./client.ts";
 export { lightFetch } from "./connection/light-fetch.ts";
+export { withoutField } from "./connection/older-nodes.ts";

@@ -1,10 +1,10 @@
 // `dister role set` and `dister role add`. Both write under the condition that the role is still as they have read it.
 
 import type { Client, WriteOptions, WriteResult } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { isExact, withoutStar } from "@dister/model/access";
 import { type AccessRole, NO_REVISION, type Rule } from "@dister/types/internal";
 import type { Connection } from "../session/connection.ts";
-import { withoutField } from "../session/older-nodes.ts";
 import {
   assertNothingOmitted,
   changedMeanwhile,
@@ -52,7 +52,9 @@ export async function addRules({ client, write }: Connection, given: AccessRole)
 }
 
 async function roleNamed(client: Client, name: string): Promise<AccessRole | undefined> {
-  const roles = await client.roles.list({ revisions: true }).catch(withoutField("revisions", client.roles.list));
+  const roles = await client.roles
+    .list({ revisions: true })
+    .catch(withoutField("revisions", () => client.roles.list()));
   return roles.find((role) => role.name === name);
 }
 

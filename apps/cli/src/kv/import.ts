@@ -1,10 +1,10 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { isReservedKey } from "@dister/model/keys";
 import { countText } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import { conflict } from "@dister/types/internal";
-import { withoutField } from "../session/older-nodes.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";

@@ -1,7 +1,7 @@
 import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { DisterError } from "@dister/types";
 import type { Connection } from "../session/connection.ts";
-import { withoutField } from "../session/older-nodes.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";

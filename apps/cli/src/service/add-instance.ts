@@ -1,12 +1,12 @@
 // `dister service add NAME ADDRESS`, which registers one instance from options.
 
 import type { CheckDefinition, Client, Instance, InstanceDefinition } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { commandLine, formatDuration } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { CHECK_TYPE_NAMES, CHECK_TYPES, joinMeta, joinTags, NO_REVISION } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Connection } from "../session/connection.ts";
-import { withoutField } from "../session/older-nodes.ts";
 import { assertNothingOmitted, changedMeanwhile, goneItems, type Omission, replaced } from "../session/replacement.ts";
 import type { Session } from "../session/session.ts";
 import { type Reply, warn } from "../terminal/output.ts";

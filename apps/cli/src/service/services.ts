@@ -7,10 +7,10 @@ import {
   type ServiceDefinition,
   type WriteOptions,
 } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { fromOriginal, originalService } from "@dister/model/original-names";
 import { DisterError } from "@dister/types";
 import { assertNoRepeatedKey } from "../kv/value.ts";
-import { withoutField } from "../session/older-nodes.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";

@@ -33,29 +33,33 @@ test("a key is deleted only if it is still the one that is shown", async () => {
 });
 
 test("an edit compares the key, and keeps its lease and flags", async () => {
-  await save({ key: "k", text: "edited", message: "why", initial: "new", base: shown });
-  expect(set.mock.calls).toEqual([["k", "edited", { ifModifyIndex: 8, lease: 70_000, flags: "5", message: "why" }]]);
+  await save({ key: "k", text: "edited", message: "why", initial: "new", base: shown }, "edited");
+  expect(set.mock.calls).toEqual([
+    ["k", "edited", { ifModifyIndex: 8, lease: 70_000, flags: "5", keep: true, message: "why" }],
+  ]);
 });
 
 test("an edit of bytes has base64, and writes bytes", async () => {
   const draft = { key: "k", text: "/wA=", message: "-a b", initial: Uint8Array.of(0, 255), base: shown };
-  expect(saveCommand(draft)).toBe(
+  expect(saveCommand(draft, Uint8Array.of(255, 0))).toBe(
     "printf %s '/wA=' | base64 -d | dister kv put --if-modify-index 8 --message='-a b' k -",
   );
-  await save(draft);
+  await save(draft, Uint8Array.of(255, 0));
   expect(set.mock.calls).toEqual([["k", Uint8Array.of(255, 0), expect.anything()]]);
 });
 
 test("a rollback compares the key, and keeps its current lease, not the earlier one", async () => {
   await rollBack(earlier, shown).run([]);
-  expect(set.mock.calls).toEqual([["k", "old", { ifModifyIndex: 8, lease: 70_000, message: "rollback to index 3" }]]);
+  expect(set.mock.calls).toEqual([
+    ["k", "old", { ifModifyIndex: 8, lease: 70_000, flags: "0", keep: true, message: "rollback to index 3" }],
+  ]);
 });
 
 test("a new key and the rollback of a deleted key overwrite nothing", async () => {
-  await save({ key: "k", text: "old", message: "", base: null });
+  await save({ key: "k", text: "old", message: "", base: null }, "old");
   await rollBack(earlier, null).run([]);
   expect(set.mock.calls).toEqual([
-    ["k", "old", { ifAbsent: true }],
-    ["k", "old", { ifAbsent: true, message: "rollback to index 3" }],
+    ["k", "old", { ifAbsent: true, flags: "0", keep: true }],
+    ["k", "old", { ifAbsent: true, flags: "0", keep: true, message: "rollback to index 3" }],
   ]);
 });

@@ -1,10 +1,10 @@
-import type { KvRecord } from "@dister/client";
+import type { KvRecord, Value } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { isEnvironment } from "@dister/model/environment";
 import { commandLine, countText, shellQuoted } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
-import { editedValue } from "../model/value.ts";
 import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
 
 type Content = Pick<KvRecord, "key" | "value" | "flags">;
@@ -12,13 +12,12 @@ type Content = Pick<KvRecord, "key" | "value" | "flags">;
 /**
  * Writes a draft to its key. @throws DisterError `DISTER_ERR_CONFLICT` if the key has changed since the draft's `base` was read.
  */
-export async function save({ key, text, message, initial = "", base }: Draft): Promise<void> {
-  await compareAndSet({ ...base, key, value: editedValue(text, initial) }, base, message);
+export async function save({ key, message, base }: Draft, value: Value): Promise<void> {
+  await compareAndSet({ ...base, key, value }, base, message);
 }
 
-export function saveCommand({ key, text, message, initial = "", base }: Draft): string {
+export function saveCommand({ key, text, message, base }: Draft, value: Value): string {
   const put = `kv put ${base ? `--if-modify-index ${base.modifyIndex}` : "--if-absent"}${messageOption(message)}`;
-  const value = editedValue(text, initial);
   if (isEnvironment(key, value)) return commandLine(`${put} --file FILE`, key);
   if (typeof value === "string" && value !== "-") return commandLine(put, key, value);
   return `printf %s ${shellQuoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
@@ -74,12 +73,17 @@ export async function deleteFolder(prefix: string): Promise<Action> {
   };
 }
 
-/** Writes a key only if it is still the record `current`, or is still missing if `current` is null. The key keeps its lease. */
-function compareAndSet({ key, value, flags }: Content, current: KvRecord | null, message = "") {
-  return client.kv.set(key, value, {
+/**
+ * Writes a key only if it is still the record `current`, or is still missing if `current` is null. The write names the key's
+ * lease, because `keep` has no effect before `dister upgrade finish` from 0.6.0.
+ */
+function compareAndSet({ key, value, flags = "0" }: Content, current: KvRecord | null, message = "") {
+  const options = {
     ...(current ? { ifModifyIndex: current.modifyIndex } : { ifAbsent: true }),
     ...(current?.lease && { lease: current.lease }),
-    ...(flags && { flags }),
+    flags,
     ...(message && { message }),
-  });
+  };
+  const set = (more?: { keep: true }) => client.kv.set(key, value, { ...options, ...more });
+  return set({ keep: true }).catch(withoutField("keep", set));
 }

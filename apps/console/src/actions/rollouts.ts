@@ -25,10 +25,8 @@ export function abortRollout({ service, runId }: ServiceRollout): Action {
     isDestructive: true,
     command: () => commandLine("rollout abort", service),
     async run() {
-      // Check that it is still the same rollout, because another one may have begun while the confirmation was open.
-      const { rollouts } = await deploy.readWithLists(client, service);
-      if (rollouts.at(-1)?.rollout.runId !== runId) throw new Error("This rollout has ended.");
-      await deploy.abortRollout(client, service, { author: author() });
+      // Another rollout may have begun while the confirmation was open.
+      await deploy.abortRollout(client, service, { author: author(), runId });
       return `Aborted the rollout of ${service}`;
     },
   };

@@ -1,7 +1,10 @@
 import type { Instance, Service } from "@dister/client";
+import { withoutField } from "@dister/client/internal";
 import { isSupervised } from "@dister/deploy/internal/browser";
+import { hasConsulWeight } from "@dister/model/services";
 import { commandLine, countText, shellQuoted } from "@dister/model/text";
-import { client, denied, prefixes } from "../live/session.ts";
+import { isDisterError } from "@dister/types";
+import { client, denied, prefixes, wholeNames } from "../live/session.ts";
 import { isInUse } from "../model/services.ts";
 import type { Action } from "./action.ts";
 
@@ -27,7 +30,7 @@ export function toggleDrain({ name, instances }: Service, { id, state }: Instanc
 }
 
 export function register(service?: Service): Action {
-  const name = service?.name ?? `${prefixes("service:write")[0] ?? ""}web`;
+  const name = service?.name ?? proposedName();
   const example = { name, instances: [{ host: "127.0.0.1", port: 8080, checks: [{ type: "tcp" }] }] };
   return {
     verb: "Register",
@@ -43,30 +46,60 @@ export function register(service?: Service): Action {
   };
 }
 
-/** Registers an instance again with another weight. The cluster keeps the secrets that a reply shows as stars. */
-export function changeWeight(service: Service, instance: Instance): Action {
+/** Returns the name of a service that the token can register. */
+function proposedName(): string {
+  const [prefix] = prefixes("service:write");
+  return prefix === undefined ? (wholeNames("service:write")[0] ?? "web") : `${prefix}web`;
+}
+
+/** Returns the reason why the weight of an instance cannot be changed here, or undefined if it can. */
+export function weightDenial({ name }: Service, instance: Instance): string | undefined {
+  return denied("service:write", name) ?? (isSupervised(instance) ? "Use dister run --weight." : undefined);
+}
+
+/**
+ * Reads an instance, and returns the action that registers it again with another weight. The cluster keeps the secrets that a
+ * reply shows as stars.
+ */
+export async function changeWeight(service: Service, id: string): Promise<Action> {
   const { name } = service;
-  const { id } = instance;
-  const registration = register(service);
+  const shown = await readInstance(name, id);
+  const isConsul = hasConsulWeight(shown);
   // What is not a number is sent as it was typed, so that the node refuses it.
   const definition = (old: Instance, typed = "") =>
     JSON.stringify({ name, instances: [{ ...old, weight: /^\d+$/.test(typed.trim()) ? Number(typed) : typed }] });
+  const registration = register(service);
+  const unit = isConsul ? " This instance has Consul's unit, in which 1 counts as 100." : "";
   return {
     verb: "Change weight",
     title: `Change the weight of ${id}?`,
-    effect: "An instance with the weight 0 is never chosen. The weight lasts until the instance is registered again.",
-    disabledReason: registration.disabledReason ?? (isSupervised(instance) ? "Use dister run --weight." : undefined),
-    fields: [{ label: "Weight", initial: String(instance.weight) }],
-    command: ([weight]) => registration.command([definition(instance, weight)]),
+    effect: `An instance with the weight 0 is never chosen. The weight lasts until the instance is registered again.${unit}`,
+    disabledReason: weightDenial(service, shown),
+    fields: [{ label: isConsul ? "Weight in Consul's unit" : "Weight", initial: String(shown.weight) }],
+    command: ([weight]) => registration.command([definition(shown, weight)]),
     async run([weight]) {
-      // The instance may have changed while the dialog was open.
-      const now = await client.services.get(name, { consistency: "linearizable" });
-      const current = now?.instances.find((one) => one.id === id);
-      if (!current) throw new Error(`${id} is no longer registered.`);
-      await registration.run([definition(current, weight)]);
-      return `${id} has the weight ${weight}`;
+      // The write has the revision of the read, so an attempt fails only because another writer has succeeded.
+      for (;;) {
+        const current = await readInstance(name, id);
+        if (hasConsulWeight(current) !== isConsul) throw new Error(`The weight of ${id} now has another unit.`);
+        try {
+          await registration.run([definition(current, weight)]);
+          return `${id} has the weight ${weight}`;
+        } catch (error) {
+          if (!isDisterError(error, "DISTER_ERR_CONFLICT") || error.details["condition"] !== "revision") throw error;
+        }
+      }
     },
   };
+}
+
+/** Reads an instance with its revision. */
+async function readInstance(name: string, id: string): Promise<Instance> {
+  const get = (more?: { revisions: true }) => client.services.get(name, { consistency: "linearizable", ...more });
+  const service = await get({ revisions: true }).catch(withoutField("revisions", get));
+  const instance = service?.instances.find((one) => one.id === id);
+  if (!instance) throw new Error(`${id} is no longer registered.`);
+  return instance;
 }
 
 export function removeInstance({ name }: Service, { id }: Instance): Action {

@@ -11,6 +11,7 @@ import type { Format } from "../model/formats.ts";
 import { findFault, LANGUAGES } from "./syntax.ts";
 import { THEME } from "./theme.ts";
 
+export { withLineEnds } from "./line-ends.ts";
 export { findFault };
 
 /**

@@ -2,10 +2,11 @@ import type { KvRecord, Value } from "@dister/client";
 import { signal } from "@preact/signals";
 import type { Format } from "../model/formats.ts";
 import { editableText } from "../model/value.ts";
+import { isChangingCaller } from "./session.ts";
 
 /**
  * An unsaved edit of a key. It is kept until the user saves or discards it, even if its dialog closes, the user leaves the page,
- * or the key changes.
+ * or the key changes. It ends when another token signs in.
  */
 export interface Draft {
   readonly key: string;
@@ -27,7 +28,7 @@ export const drafts = signal<ReadonlyMap<string, Draft>>(new Map());
 export const openDraft = signal<string>();
 
 addEventListener("beforeunload", (event) => {
-  if ([...drafts.value.values()].some(isChanged)) event.preventDefault();
+  if (!isChangingCaller && [...drafts.value.values()].some(isChanged)) event.preventDefault();
 });
 
 export function editKey(base: KvRecord): void {

@@ -45,6 +45,9 @@ export const health = signal<HealthReport>();
 /** Defined while the sign-in page is shown. It holds the reason why the last token was rejected, or an empty string. */
 export const tokenPrompt = signal<string>();
 
+/** True once another token has signed in. Nothing may then prevent the reload of the page. */
+export let isChangingCaller = false;
+
 export const denied = (right: Right, name?: string) => missingRight(caller.value?.rules ?? [], right, name);
 export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ?? [], right);
 export const wholeNames = (right: Right) => grantedNames(caller.value?.rules ?? [], right);
@@ -86,8 +89,13 @@ export function promptForToken(reason = ""): void {
 export async function signIn(secret: string): Promise<void> {
   token = secret;
   try {
-    caller.value = await readCaller();
+    const self = await readCaller();
     sessionStorage.setItem(TOKEN_ITEM, secret);
+    if (caller.value !== undefined && caller.value.id !== self.id) {
+      isChangingCaller = true;
+      return startAfresh();
+    }
+    caller.value = self;
     tokenPrompt.value = undefined;
   } catch (error) {
     promptForToken((error as Error).message);
@@ -96,5 +104,11 @@ export async function signIn(secret: string): Promise<void> {
 
 export function signOut(): void {
   sessionStorage.removeItem(TOKEN_ITEM);
+  startAfresh();
+}
+
+/** Loads the page again, so that nothing of the last caller remains. The address can contain a name or a search of its token. */
+function startAfresh(): void {
+  if (caller.value?.id) history.replaceState(null, "", location.pathname);
   location.reload();
 }

@@ -1,4 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
+import { hasConsulWeight, weightOf } from "@dister/model/services";
 import { writtenAddress } from "@dister/types/internal/addresses";
 
 /** The states of instances, most urgent first. */
@@ -50,6 +51,10 @@ function isUsable(instance: ShownInstance): boolean {
 /** Unlike the field `inUse`, this is false for the weight 0, with which an instance is never chosen. */
 export function isInUse({ inUse, weight }: Instance): boolean {
   return inUse && weight !== 0;
+}
+
+export function weightText(instance: Instance): string {
+  return `${weightOf(instance)}${hasConsulWeight(instance) ? ` (${instance.weight} in Consul's unit)` : ""}`;
 }
 
 export function addressOf(instance: Instance): string {

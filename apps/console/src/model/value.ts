@@ -1,5 +1,5 @@
 import type { KvRecord, Value } from "@dister/client";
-import { fromBase64, toBase64 } from "@dister/model/text";
+import { toBase64 } from "@dister/model/text";
 
 /** A value for display: bytes as a hex dump, JSON with indentation. */
 export function displayText(value: Value): string {
@@ -18,19 +18,9 @@ export function sizeOf({ value }: Pick<KvRecord, "value">): number {
   return (typeof value === "string" ? new TextEncoder().encode(value) : value).length;
 }
 
-/** Returns the value of a key as text that the user can edit. A binary value is encoded in base64. */
+/** Returns the value of a key as the editor has it: a text with line feeds as its line ends, or bytes in base64. */
 export function editableText(value: Value): string {
-  return typeof value === "string" ? value : toBase64(value);
-}
-
-/**
- * Converts edited text back to the value of a key, reversing {@link editableText}. The text is decoded from base64 if `before`,
- * the value before the edit, was binary.
- */
-export function editedValue(text: string, before: Value): Value {
-  if (typeof before !== "string") return fromBase64(text);
-  // Restore CRLF line ends if the old value had them, because the editor converts all line ends to line feeds.
-  return before.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
+  return typeof value === "string" ? value.replace(/\r\n?/g, "\n") : toBase64(value);
 }
 
 /** Returns true if a text is a JSON object or array. */

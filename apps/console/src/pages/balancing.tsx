@@ -1,4 +1,5 @@
 import { BALANCE_POLICIES, type BalancePolicy, type Service } from "@dister/client";
+import { weightOf } from "@dister/model/services";
 import { numberText } from "@dister/model/text";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
@@ -23,7 +24,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
   const explanation = useRead(() => client.explainBalance(name, options), [name, policy, key]);
   const states =
     instances.length <= FOLLOWED_INSTANCES_MAX &&
-    instances.map((one) => [one.id, one.state, one.inUse, one.weight].join()).join();
+    instances.map((one) => [one.id, one.state, one.inUse, weightOf(one)].join()).join();
   useEffect(() => {
     if (explanation.data || explanation.error) explanation.refresh();
   }, [states]);

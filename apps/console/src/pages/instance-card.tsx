@@ -1,11 +1,11 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { countText, numberText } from "@dister/model/text";
-import { changeWeight, removeInstance, toggleDrain } from "../actions/services.ts";
+import { changeWeight, removeInstance, toggleDrain, weightDenial } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";
-import { addressOf, stateOf } from "../model/services.ts";
+import { addressOf, stateOf, weightText } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
-import { ActionButton } from "../parts/action-dialog.tsx";
+import { ActionButton, confirmWhenReady, GuardedButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Facts } from "../parts/layout.tsx";
 import { Timeline } from "../parts/timeline.tsx";
@@ -33,7 +33,11 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
   const nameOf = (member: string) => status?.members.find((one) => one.id === member)?.name ?? member;
   const tools = (
     <>
-      <ActionButton action={changeWeight(service, instance)} />
+      <GuardedButton
+        label="Change weight"
+        disabledReason={weightDenial(service, instance)}
+        onClick={() => confirmWhenReady(changeWeight(service, id))}
+      />
       <ActionButton action={toggleDrain(service, instance)} />
       <ActionButton action={removeInstance(service, instance)} />
     </>
@@ -65,7 +69,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
             "In use": inUseText(instance),
             "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks.length === 0 && "none",
-            Weight: instance.weight,
+            Weight: weightText(instance),
             "Registered by": results?.owner && visible(results.owner),
             "Last changed by": results?.author && results.author !== results.owner && visible(results.author),
             Lease: instance.lease,

@@ -1,3 +1,5 @@
+import type { Value } from "@dister/client";
+import { fromBase64 } from "@dister/model/text";
 import { isDisterError, LIMITS } from "@dister/types";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { save, saveCommand } from "../actions/keys.ts";
@@ -6,7 +8,7 @@ import { setQuery } from "../live/route.ts";
 import { client } from "../live/session.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat, FORMATS, type Format } from "../model/formats.ts";
-import { displayText, editableText, editedValue, isJson } from "../model/value.ts";
+import { displayText, editableText, isJson } from "../model/value.ts";
 import { reportDone } from "../parts/action-dialog.tsx";
 import { Copyable } from "../parts/code.tsx";
 import { Diff, Editor, type EditorLibrary, useEditorLibrary } from "../parts/editor.tsx";
@@ -88,11 +90,12 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
   const form = useRef<HTMLFormElement>(null);
   const [fault, setFault] = useState<string>();
   const isBytes = initial instanceof Uint8Array;
+  const theirs = hasConflict && base && isMergeable(draft) ? editableText(base.value) : undefined;
   const format = formatOf(draft);
   const review = (event: Event): void => {
     event.preventDefault();
     try {
-      editedValue(text, initial ?? "");
+      if (isBytes) fromBase64(text);
       setReview(true);
     } catch {
       setFault("Invalid base64");
@@ -115,9 +118,9 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
           />
         </label>
       )}
-      {hasConflict && <Conflict draft={draft} />}
+      {hasConflict && <Conflict name={name} draft={draft} />}
       <div class="row between">
-        <h3>{isBytes ? "Value in base64" : hasConflict && base ? "Your value (+) and theirs (−)" : "Value"}</h3>
+        <h3>{isBytes ? "Value in base64" : theirs === undefined ? "Value" : "Your value (+) and theirs (−)"}</h3>
         <div class="row" hidden={isBytes}>
           {format === "JSON" && (
             <button type="button" disabled={!isJson(text)} onClick={indent}>
@@ -136,11 +139,12 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
         </div>
       </div>
       <Editor
+        key={isBytes}
         library={library}
         text={text}
         format={format}
         label="Value"
-        theirs={hasConflict && base ? editableText(base.value) : undefined}
+        theirs={theirs}
         hasFocus={!isHidden && name !== ""}
         onChange={(text) => changeDraft(name, { text })}
         onFault={setFault}
@@ -159,27 +163,37 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
   );
 }
 
-function Conflict({ draft: { key, initial, base } }: { draft: Draft }) {
+function Conflict({ name, draft }: { name: string; draft: Draft }) {
+  const { key, initial, base } = draft;
   const kept = "Nothing was written, and your edit is below.";
   if (base === null) return <Notice text={`This key was deleted meanwhile. ${kept} Saving creates the key again.`} />;
   const { author = "Another writer", version, message, value } = base;
+  const adopt = (): void => changeDraft(name, { text: editableText(value), initial: value, hasConflict: false });
   return (
     <>
       <Notice text={`${author} has saved version ${version}${message ? ` (“${message}”)` : ""}. ${kept}`} />
       <h3>Their change</h3>
       <Diff name={key} before={initial} after={value} />
+      {!isMergeable(draft) && (
+        <div class="row between">
+          One value is text and the other is binary, so they cannot be merged.
+          <button type="button" onClick={adopt}>
+            Use theirs
+          </button>
+        </div>
+      )}
     </>
   );
 }
 
 function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
-  const { key, text, message, initial = "", base, hasConflict } = draft;
+  const { key, text, message, base, hasConflict } = draft;
   const [{ isRunning, error }, setProgress] = useState<{ isRunning?: true; error?: string }>({});
   const fault = useMemo(() => library.findFault(text, formatOf(draft)), [text]);
-  const value = useMemo(() => editedValue(text, initial), [text]);
+  const value = useMemo(() => editedValue(draft, library), [text, base]);
   const write = async (): Promise<void> => {
     try {
-      await save(draft);
+      await save(draft, value);
     } catch (thrown) {
       if (!isDisterError(thrown, "DISTER_ERR_CONFLICT")) throw thrown;
       const { current } = await client.kv.history(key);
@@ -211,7 +225,7 @@ function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
       )}
 
       <MessageInput value={message} onChange={(message) => changeDraft(name, { message })} />
-      <Copyable label="On the command line" text={saveCommand(draft)} />
+      <Copyable label="On the command line" text={saveCommand(draft, value)} />
       <Notice text={error} />
       <div class="row end">
         <button type="button" onClick={() => setReview(false)}>
@@ -238,6 +252,17 @@ function MessageInput({ value, onChange }: { value: string; onChange: (value: st
       />
     </label>
   );
+}
+
+/** Returns the value that saving a draft writes. */
+function editedValue({ text, initial = "", base }: Draft, { withLineEnds }: EditorLibrary): Value {
+  if (typeof initial !== "string") return fromBase64(text);
+  return withLineEnds(text, typeof base?.value === "string" ? base.value : initial);
+}
+
+/** Returns true if the edited value and the value that it replaces are both text, or both binary. */
+function isMergeable({ initial = "", base }: Draft): boolean {
+  return typeof initial === typeof base?.value;
 }
 
 /**

@@ -11,7 +11,7 @@ import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
-import { addressOf, filterInstances, isDown, isInUse, reasonOf, stateOf } from "../model/services.ts";
+import { addressOf, filterInstances, isDown, isInUse, reasonOf, stateOf, weightText } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
@@ -189,7 +189,7 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
         ...(isManaged(application)
           ? []
           : [
-              ["Weight", ({ weight }: Instance) => weight, "number optional"] as const,
+              ["Weight", weightText, "number optional"] as const,
               ["Tags", ({ tags }: Instance) => <Tags tags={tags} />, "optional"] as const,
             ]),
         ...(reporting.length > 0 ? [["Runs", version, "fitted"] as const] : []),

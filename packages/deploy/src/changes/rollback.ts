@@ -133,17 +133,19 @@ function planRollback(context: Context, stored: Stored, destination: Destination
 /**
  * Ends the running rollout of an application, from any program. The instances then return to the stored version, unless the
  * result has `isKept`.
- * @throws DisterError `DISTER_ERR_NOTHING_TO_DO` if no rollout is running.
+ * @throws DisterError `DISTER_ERR_NOTHING_TO_DO` if no rollout is running, or another one than that with `options.runId`.
  */
 export async function abortRollout(
   client: DeployClient,
   service: string,
-  options: OperationOptions = {},
+  options: OperationOptions & { readonly runId?: string } = {},
 ): Promise<Rollout> {
   const context = new Context(client, service, options);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     const latest = stored.rollouts.at(-1);
+    if (options.runId !== undefined && options.runId !== latest?.rollout.runId)
+      throw refused("This rollout has ended.", "DISTER_ERR_NOTHING_TO_DO");
     if (!latest?.isOpen) throw refused(`no rollout of ${service} is running`, "DISTER_ERR_NOTHING_TO_DO");
     const { author, at } = context.stamp;
     const reason = `aborted by ${author}`;

@@ -25,6 +25,21 @@ export const RuleSchema = chars(LIMITS.keyBytesMax)
   })
   .transform((rule) => rule as Rule);
 
+/** Matches a name that contains a further rule. A word without a colon can also be the start of a key, such as `admin`. */
+const FURTHER_RULE = new RegExp(
+  `(?:^(?=\\w+:)|[\\s,;])(?:(?:${RIGHTS.join("|")})(?:$|[\\s,;])|(?:${APPLICATION_RIGHTS.join("|")}) \\S)`,
+);
+
+/** A rule that a caller writes. A stored rule can be several rules that were joined by mistake. */
+const NewRuleSchema = RuleSchema.refine(
+  (rule) => {
+    const name = rule.replace(/^\S+ ?/, "");
+    // Only the name of a key can contain a space or a comma.
+    return !FURTHER_RULE.test(name) && (rule.startsWith("kv:") || !/[\s,;]/.test(name));
+  },
+  { error: "one rule with at most one name. Give each rule as its own line, argument, or item of the list" },
+);
+
 export const TokenNameSchema = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, {
   error: "letters, digits and _ . : @ -",
 });
@@ -36,7 +51,7 @@ export const NewTokenSchema = z
     name: name
       .refine((text) => text !== ANONYMOUS, { error: "another name" })
       .describe("Who uses the token. Tokens with the same name are one owner, with the same leases and quota."),
-    rules: list(RuleSchema).default([]),
+    rules: list(NewRuleSchema).default([]),
     roles: list(name).default([]),
     quota: QuotaSchema.exactOptional(),
     ttlMs: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
@@ -50,7 +65,7 @@ export const TokenIdsSchema = z
 
 export const RoleSchema = z.strictObject({
   name: name.optional().describe("The same as in the path."),
-  rules: list(RuleSchema),
+  rules: list(NewRuleSchema),
   quota: QuotaSchema.exactOptional(),
   revision: revision.exactOptional(),
 });

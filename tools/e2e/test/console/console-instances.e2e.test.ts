@@ -97,6 +97,47 @@ describe.runIf(hasBrowser)("the console", () => {
     expect([check.url, check.headers["x-key"]]).toEqual(["/up?key=s1", "s2"]);
   });
 
+  test("keeps a change that lands between the read and the write of a weight", async () => {
+    const instance = { id: "one", checks: [] };
+    await client.services.register({ name: "raced", instances: [instance] });
+    await open(url, "");
+    let race: (() => Promise<unknown>) | undefined = () =>
+      client.services.register({ name: "raced", instances: [{ ...instance, tags: ["newer"] }] });
+    await page.routeWebSocket(/./, (socket) => {
+      const server = socket.connectToServer();
+      socket.onMessage(async (message) => {
+        if (race && /"weight":25/.test(String(message))) {
+          await race();
+          race = undefined;
+        }
+        server.send(message);
+      });
+    });
+    await page.goto(`${url}/ui/#/services/raced`);
+    await page.reload();
+    await button("Change weight").click();
+    await page.getByRole("textbox", { name: "Weight" }).fill("25");
+    await confirm();
+    await see("one has the weight 25");
+    expect((await client.services.get("raced"))!.instances).toMatchObject([{ weight: 25, tags: ["newer"] }]);
+  });
+
+  test("shows a weight in Consul's unit with its worth, and gives it that share", async () => {
+    const instances = [
+      { id: "consul", checks: [], weight: 1, machine: "vm", start: "passing" },
+      { id: "own", checks: [], weight: 300 },
+    ] as const;
+    await client.services.register({ name: "mixed", instances });
+    await open(url, "#/services/mixed?instance=consul");
+    await see("100 (1 in Consul's unit)");
+    await page.getByLabel("Candidates").getByRole("row", { name: "consul 25 %" }).waitFor();
+    await button("Change weight").click();
+    await page.getByRole("textbox", { name: "Weight in Consul's unit" }).fill("3");
+    await see("1 counts as 100");
+    await confirm();
+    await page.getByLabel("Candidates").getByRole("row", { name: "consul 50 %" }).waitFor();
+  });
+
   test("says that an instance with the weight 0 is not in use", async () => {
     await client.services.register({
       name: "idle",
@@ -117,6 +158,7 @@ describe.runIf(hasBrowser)("the console", () => {
     await confirm();
     await see("has the weight 100");
     await button("Change weight").click();
+    await see("Change the weight of");
     await client.services.remove("db");
     await confirm();
     await see("is no longer registered");

@@ -1,7 +1,19 @@
 import { connect } from "@dister/client";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startCluster } from "./console-stage.mjs";
-import { act, button, expectAccessible, follow, gone, hasBrowser, open, page, see, WAIT } from "./console-tab.ts";
+import {
+  act,
+  button,
+  expectAccessible,
+  follow,
+  gone,
+  hasBrowser,
+  open,
+  page,
+  see,
+  signIn,
+  WAIT,
+} from "./console-tab.ts";
 
 let url: string;
 let secret: string;
@@ -135,6 +147,71 @@ describe.runIf(hasBrowser)("the editor of the console", () => {
     expect((await client.kv.history(key)).current?.value).toEqual(after);
   });
 
+  test.each([
+    ["nothing", "", "a\r\nb\nc\rd\r\n"],
+    ["one line", "!", "a\r\nb!\nc\rd\r\n"],
+  ])("keeps mixed line ends and a lone CR when the user changes %s", async (_, typed, after) => {
+    await client.kv.set("mixed", "a\r\nb\nc\rd\r\n");
+    await open(url, "#/keys?key=mixed", secret);
+    await button("Edit").press("Enter");
+    await editor().press("ArrowDown");
+    await editor().press("End");
+    await page.keyboard.type(typed);
+    await click("Review");
+    await click("Save");
+    await closed();
+    expect(await client.kv.get("mixed")).toBe(after);
+  });
+
+  test.each([
+    ["bytes in place of text", "old", Uint8Array.of(0, 255)],
+    ["text in place of bytes", Uint8Array.of(0, 255), "text"],
+    ["bytes in place of bytes", Uint8Array.of(0, 255), Uint8Array.of(0, 254)],
+    ["other line ends", "old\n", "a\r\nb\nc\r"],
+  ])("stores exactly their value after Use theirs, for %s", async (_, before, theirs) => {
+    await edit("theirs", before, "mine");
+    await client.kv.set("theirs", theirs);
+    await click("Review");
+    await click("Save");
+    await button("Use theirs").click();
+    await click("Review");
+    await click(await page.locator("dialog [type=submit]:visible").innerText());
+    await closed();
+    expect((await client.kv.history("theirs")).current?.value).toEqual(theirs);
+  });
+
+  test("keeps the lease and the flags of a key through an edit and a rollback", async () => {
+    await using lease = await client.lease({ ttlMs: 3_600_000 });
+    const attributes = { lease: lease.id, flags: "7" };
+    await client.kv.set("leased", "old", attributes);
+    await open(url, "#/keys?key=leased", secret);
+    await button("Edit").press("Enter");
+    await type("new");
+    await click("Review");
+    await click("Save");
+    await closed();
+    expect((await client.kv.history("leased")).current).toMatchObject({ value: "new", ...attributes });
+    await see("Version 2 ·");
+    await act("Roll back");
+    expect((await client.kv.history("leased")).current).toMatchObject({ value: "old", ...attributes });
+  });
+
+  test("shows the next token nothing of a revoked token's draft", async () => {
+    const first = await client.tokens.create({ name: "first", rules: ["kv:read", "kv:write"] });
+    const next = await client.tokens.create({ name: "next", rules: ["kv:read other/"] });
+    await client.kv.set("payroll", "old");
+    await open(url, "#/keys?key=payroll", first.secret);
+    await button("Edit").press("Enter");
+    await type("confidential");
+    await client.tokens.revoke([first.id]);
+    await see("was revoked");
+    await signIn(next.secret);
+    await see("Signed in as next");
+    await follow("Keys");
+    await see("other/");
+    expect(await page.content()).not.toContain("payroll");
+  });
+
   test("creates a key, copies its command, and deletes it", async () => {
     await open(url, "#/keys?prefix=app/", secret);
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
@@ -205,6 +282,31 @@ describe.runIf(hasBrowser)("the keys and locks of the console", () => {
     await act("Release");
     await see("No lock is in use");
     expect(await client.holder("stuck")).toBeNull();
+  });
+});
+
+describe.runIf(hasBrowser)("the forms of the console", () => {
+  test("refuse two rules on one line", async () => {
+    await open(url, "#/access", secret);
+    await button("Create token").click();
+    await page.getByLabel("Name").fill("joined");
+    await page.getByLabel("Rules").fill("kv:read shop/ kv:write shop/");
+    await click("Create token");
+    await page
+      .locator("dialog")
+      .getByText(/^dister_|one rule/)
+      .waitFor();
+    expect((await client.tokens.list()).map(({ name }) => name)).not.toContain("joined");
+  });
+
+  test.each([
+    ["service:write orders", "orders"],
+    ["service:write shop-", "shop-web"],
+  ] as const)("propose a service that a token with %s can register", async (rule, name) => {
+    const token = await client.tokens.create({ name: "registrar", rules: [rule] });
+    await open(url, "#/services", token.secret);
+    await button("Register").click();
+    expect(JSON.parse(await page.getByLabel("Definition").inputValue())).toMatchObject({ name });
   });
 });
 

@@ -370,8 +370,8 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
       client.services.report({ name, id: "one", check: "alive", status, output });
     for (const name of names) {
       const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
-      // Failures at one address would be one problem.
-      const host = `127.0.0.${names.length - names.indexOf(name)}`;
+      // Failures on one machine would be one problem. Nothing connects to an instance with a `ttl` check that has not run out.
+      const host = name === "zulu" ? "127.0.0.1" : `${name}.invalid`;
       await client.services.replace({
         name,
         lastResort: false,

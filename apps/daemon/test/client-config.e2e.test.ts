@@ -77,7 +77,6 @@ describe("a running configuration and a new one have the same value", () => {
     [["two", "bad"], "initial", "two", 1],
     [["delete"], "initial", "initial", 0],
     [["expire"], "initial", "initial", 0],
-    [["delete", "bad"], "initial", "initial", 1],
     [["delete"], undefined, "one", 1],
     [["delete", "bad"], undefined, "one", 2],
   ])("after %j with the initial value %s: %s", async (steps, initial, expected, reports) => {
@@ -90,6 +89,15 @@ describe("a running configuration and a new one have the same value", () => {
     await until(() => running.errors.length === reports && config.value === expected);
     const fresh = await later.client.config(key, schema, { initial });
     expect([fresh.value, fresh.stale, later.errors]).toEqual([expected, false, running.errors.slice(-1)]);
+  });
+
+  test("except that a new one rejects if a deleted key returns with a bad value", async () => {
+    await STEPS.one("returned");
+    const running = start();
+    const config = await running.client.config("returned", schema, { initial: "initial" });
+    for (const step of [STEPS.delete, STEPS.bad]) await step("returned");
+    await until(() => running.errors.length === 1 && config.value === "initial");
+    await expect(start().client.config("returned", schema, { initial: "initial" })).rejects.toThrow("a guess");
   });
 
   test("after changes that the history of watches no longer has", async () => {
@@ -194,7 +202,7 @@ test("a program starts with all nodes down, serves its last configuration, and f
   await using cluster = await startTestCluster(3);
   const options = { urls: cluster.urls, cacheDir: temporaryDirectory() };
   const open = (key: string, more = {}) =>
-    start({ ...options, ...more }).client.config(key, TEXT, { initial: "initial" });
+    start({ ...options, ...more }).client.config(key, TEXT, { initial: "initial", guess: "guess" });
   await cluster.client.kv.set({ kept: '"saved"', deleted: '"saved"', damaged: '"saved"' });
   const first = start(options).client;
   const earlier = await Promise.all(
@@ -217,9 +225,9 @@ test("a program starts with all nodes down, serves its last configuration, and f
   expect(configs.map(({ value, stale }) => [value, stale])).toEqual([
     ["saved", true],
     ["initial", true],
-    ["initial", true],
+    ["guess", true],
   ]);
-  await expect(start(options).client.config("unknown", TEXT, { timeoutMs: 3_000 })).rejects.toMatchObject({
+  await expect(start(options).client.config("unknown", TEXT, { initial: "initial", timeoutMs: 3_000 })).rejects.toMatchObject({
     code: "DISTER_ERR_PEER_UNREACHABLE",
   });
 

@@ -78,7 +78,7 @@ export interface Namespace {
   /**
    * Opens typed configuration: a key with JSON that is validated by a schema and followed until `close`. A bad value is reported to
    * `onError` and skipped. Without the cluster, it starts within about two seconds from a node's local state, from the file in
-   * `cacheDir`, or from `initial`.
+   * `cacheDir`, or from `guess`. It uses `initial` only if the key is known to be missing.
    * @throws DisterError if there is no valid value at all, or the token cannot read the key.
    * @example
    * ```js

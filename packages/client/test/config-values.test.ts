@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import type { ClientOptions, StandardSchema } from "../src/index.ts";
+import type { ClientOptions, ConfigOptions, StandardSchema } from "../src/index.ts";
 import { type Received, scriptedClient, URLS } from "./scripted-platform.ts";
 
 const schemaOf = (validate: StandardSchema<number>["~standard"]["validate"]): StandardSchema<number> => ({
@@ -55,7 +55,35 @@ test("listeners get neither an invalid nor an unchanged value, and nothing after
 test("a process that starts with an invalid value uses the value that running processes have", async () => {
   const start = async (...values: string[]) =>
     (await scenario(values).client.config(KEY, NUMBER, { initial: 9 })).value;
-  expect([await start("1", "2", "{", "true"), await start("true")]).toEqual([2, 9]);
+  expect(await start("1", "2", "{", "true")).toBe(2);
+});
+
+describe.each([
+  ["no node answers", ["1"], URLS, "DISTER_ERR_PEER_UNREACHABLE"],
+  ["no version is valid", ["true"], [], "DISTER_ERR_INVALID"],
+])("if %s", (_, values, down, code) => {
+  async function start(options: ConfigOptions<number>) {
+    const scripted = scenario([...values]);
+    for (const url of down) scripted.refusing.add(url);
+    const starting = scripted.client.config(KEY, NUMBER, { ...options, timeoutMs: 3_000 }).catch((error) => error);
+    await scripted.pass(3_050);
+    return await starting;
+  }
+
+  test("a start does not use the initial value, and says what to write instead", async () => {
+    expect(await start({ initial: 9 })).toMatchObject({ code, message: expect.stringMatching(/cacheDir.*guess/) });
+  });
+
+  test("a start uses the guess, which is stale", async () => {
+    expect(await start({ initial: 9, guess: 8 })).toMatchObject({ value: 8, stale: true });
+  });
+});
+
+test("a guess is no longer stale when the key gets the same value", async () => {
+  const { client, put } = scenario(["true"]);
+  const config = await client.config(KEY, NUMBER, { guess: 8 });
+  await put("8");
+  expect(config).toMatchObject({ value: 8, stale: false });
 });
 
 test("a start fails if the key has never had a valid value", async () => {
@@ -122,7 +150,7 @@ describe("the cache directory", () => {
   async function valueWithoutCluster(cacheDir: string): Promise<number> {
     const { client, refusing, pass } = scenario([], { cacheDir });
     for (const url of URLS) refusing.add(url);
-    const starting = client.config(KEY, NUMBER, { initial: 9 });
+    const starting = client.config(KEY, NUMBER, { initial: 9, guess: 8 });
     await pass(2_050);
     return (await starting).value;
   }
@@ -138,7 +166,22 @@ describe("the cache directory", () => {
     async (content) => {
       const cacheDir = await filledCache();
       writeFileSync(join(cacheDir, readdirSync(cacheDir)[0]!), content);
-      expect(await valueWithoutCluster(cacheDir)).toBe(9);
+      expect(await valueWithoutCluster(cacheDir)).toBe(8);
     },
   );
+
+  test("a file that says that the key was missing gives the initial value", async () => {
+    const cacheDir = await filledCache();
+    writeFileSync(join(cacheDir, readdirSync(cacheDir)[0]!), JSON.stringify({ key: KEY, value: null }));
+    expect(await valueWithoutCluster(cacheDir)).toBe(9);
+  });
+
+  test("a guess is never saved", async () => {
+    const cacheDir = mkdtempSync(join(tmpdir(), "dister-config-"));
+    onTestFinished(() => rmSync(cacheDir, { recursive: true }));
+    const { client } = scenario(["true"], { cacheDir });
+    await client.config(KEY, NUMBER, { guess: 8 });
+    await client.close();
+    expect(readdirSync(cacheDir)).toEqual([]);
+  });
 });

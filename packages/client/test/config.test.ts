@@ -31,13 +31,13 @@ test("a configuration returns to its initial value if a restore removes its key"
 test.each([
   ["refuses connections", () => Promise.reject(new Error("refused")), 100],
   ["is silent", () => new Promise<Response>(() => {}), 2_010],
-])("a start with an initial value does not wait long for a cluster that %s", async (_how, fetch, limitMs) => {
+])("a start with a guess does not wait long for a cluster that %s", async (_how, fetch, limitMs) => {
   const clock = new ManualClock();
   const urls = ["a", "b", "c"].map((name) => `http://${name}.invalid`);
   const client = connect({ urls, token: "", fetch, onError: () => undefined, platform: { clock } });
   const startMs = clock.nowMs();
   let config: Config<unknown> | undefined;
-  void client.config("limit", ANY, { initial: 1 }).then((opened) => (config = opened));
+  void client.config("limit", ANY, { initial: 2, guess: 1 }).then((opened) => (config = opened));
   for (await setImmediate(); config === undefined && clock.nowMs() - startMs < limitMs; await setImmediate())
     clock.advance(10);
   expect([config?.value, config?.stale]).toEqual([1, true]);

@@ -21,8 +21,8 @@ export class ConfigFile {
     this.#path = `${directory}/${name.slice(-NAME_CHARS_MAX)}.json`;
   }
 
-  /** Returns the saved value, or undefined if there is none. A read error is reported, not thrown. */
-  read(): string | undefined {
+  /** Returns the saved value, null for a missing key, or undefined if nothing is saved. A read error is reported, not thrown. */
+  read(): string | null | undefined {
     try {
       this.#saved = this.#core.platform.readFile(this.#path, { isPrivate: true });
     } catch (error) {
@@ -31,7 +31,7 @@ export class ConfigFile {
     }
     // Check the stored key, because two keys can map to the same file if they are long, or differ only in case.
     const { key, value } = (parseJson(this.#saved) ?? {}) as { key?: unknown; value?: unknown };
-    return key === this.#key && typeof value === "string" ? value : undefined;
+    return key === this.#key && (typeof value === "string" || value === null) ? value : undefined;
   }
 
   /** Saves a value in the background, so that a slow disk does not delay changes. Null means that the key is missing. */

@@ -14,11 +14,12 @@ export interface ConfigDefinition<Output> {
   readonly key: string;
   readonly schema: StandardSchema<Output, unknown>;
   readonly initial: Version<Output> | undefined;
+  readonly guess: Version<Output> | undefined;
 }
 
 /**
  * The value of a configuration key, including all changes up to `logId`. `logId` is absent if the cluster did not deliver the
- * current value in time at the start, so that a cached or initial value is used instead.
+ * current value in time at the start, so that a cached or guessed value is used instead.
  */
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
@@ -32,13 +33,14 @@ const FALLBACK_MS = 2_000;
 
 /**
  * Determines the value of a configuration, by the same rules at the start and later. If the key is missing, the initial value
- * applies. An invalid value is reported and skipped, and so is a missing key if there is no initial value.
+ * applies. An invalid value is reported and skipped, and so is a missing key if there is no initial value. The initial value never
+ * stands in for a value that is unknown; only the guess does.
  */
 export class ConfigSource<Output> {
   readonly #core: Core;
   readonly definition: ConfigDefinition<Output>;
   readonly #file: ConfigFile | undefined;
-  /** The value to start with if the cluster provides none: the value in the cache file, or else the initial value. */
+  /** The value to start with if the cluster provides none: the value in the cache file, or else the guess. */
   readonly #ownVersion: Promise<Version<Output> | undefined>;
   /** The value in use; undefined during the start. */
   #version: Version<Output> | undefined;
@@ -49,9 +51,7 @@ export class ConfigSource<Output> {
     this.#core = core;
     this.definition = definition;
     this.#file = cacheDir === undefined ? undefined : new ConfigFile(core, cacheDir, definition.key);
-    this.#ownVersion = this.#parse(this.#file?.read()).then((saved) =>
-      saved instanceof DisterError ? definition.initial : saved,
-    );
+    this.#ownVersion = this.#cached().then((cached) => cached ?? definition.guess);
   }
 
   /** True after the watch has failed, for example because the token was refused, until the watch delivers its next state. */
@@ -65,7 +65,7 @@ export class ConfigSource<Output> {
    * the key.
    */
   async *follow(signal: AbortSignal): AsyncGenerator<ConfigState<Output>, never> {
-    const { key } = this.definition;
+    const { key, initial, guess } = this.definition;
     const isRepeated = (error: unknown): boolean => {
       this.#isFailing = true;
       return this.#version !== undefined || isRetryable(error);
@@ -88,7 +88,7 @@ export class ConfigSource<Output> {
       for (const record of changes ?? []) this.#version = await this.#resolve(record?.value);
       const version = this.#version!;
       this.#isFailing = false;
-      this.#file?.save(version === this.definition.initial ? null : version.text);
+      if (version !== guess) this.#file?.save(version === initial ? null : version.text);
       yield { version, logId };
     }
     throw signal.reason;
@@ -96,7 +96,7 @@ export class ConfigSource<Output> {
 
   /**
    * Returns a value to start with while {@link follow} has not yielded anything: the value in a node's local state, or else the
-   * value in the cache file, or else the initial value. It first waits briefly for `follow` to deliver the current value, unless
+   * value in the cache file, or else the guess. It first waits briefly for `follow` to deliver the current value, unless
    * no node is reachable.
    * @param signal - the caller must abort it once it has a first value from either method, or gives up.
    */
@@ -144,9 +144,17 @@ export class ConfigSource<Output> {
     return valid;
   }
 
+  /** Returns the valid value in the cache file. If the file says that the key was missing, that is the initial value. */
+  async #cached(): Promise<Version<Output> | undefined> {
+    const saved = this.#file?.read();
+    if (saved === undefined) return undefined;
+    const parsed = await this.#parse(saved ?? undefined);
+    return parsed instanceof DisterError ? undefined : parsed;
+  }
+
   /**
    * Returns the newest valid version at or before a log index, which is the value that a process watching all along would use.
-   * Undefined if the history does not reach back that far.
+   * Undefined if the history has none.
    */
   async #newestValid({ current, versions }: History, index: number): Promise<Version<Output> | undefined> {
     const { initial } = this.definition;
@@ -154,8 +162,8 @@ export class ConfigSource<Output> {
       if (record === null || record.modifyIndex > index) continue;
       const parsed = await this.#parse(decodeRecord(record, "").value);
       if (!(parsed instanceof DisterError)) return parsed;
-      // The key was missing before its first version.
-      if (record.version === 1 && initial !== undefined) return initial;
+      // The key was missing before its first version, so the initial value has replaced all older ones.
+      if (record.version === 1 && initial !== undefined) break;
     }
     return undefined;
   }

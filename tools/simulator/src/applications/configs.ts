@@ -18,6 +18,8 @@ interface Stored {
 }
 
 const INITIAL: Stored = { number: 0 };
+/** No key ever has this value. */
+const GUESS = 0.5;
 const SCHEMA: StandardSchema<number, Stored> = {
   "~standard": {
     version: 1,
@@ -34,8 +36,8 @@ const SCHEMA: StandardSchema<number, Stored> = {
 export class Configs implements Workload {
   readonly #world: World;
   readonly #open = new Map<Config<number, Stored>, { readonly application: Application; readonly key: string }>();
-  /** The value of a configuration for each text that its key has had. */
-  readonly #values = new Map<string | undefined, number>([[undefined, 0]]);
+  /** The value of a configuration for each text that its key has had; undefined if no version since its creation was valid. */
+  readonly #values = new Map<string | undefined, number | undefined>([[undefined, 0]]);
   /** For each configuration that starts, the values that its key has had meanwhile. */
   readonly #starting = new Map<Set<number | undefined>, string>();
   #count = 0;
@@ -77,6 +79,7 @@ export class Configs implements Workload {
     for (const [{ value, stale }, { application, key }] of this.#open) {
       if (!application.host.isAlive || application.isClosing) continue;
       const expected = this.#expected(key);
+      if (expected === undefined) continue;
       if (value !== expected)
         return ["config-value", `${application.name} has ${value} for ${key}, expected ${expected}`];
       if (stale) return ["config-start", `${key} of ${application.name} remains stale`];
@@ -95,7 +98,8 @@ export class Configs implements Workload {
 
   #written(key: string, record: KvRecord, previous: KvRecord | null): void {
     const number = /^\{"number":(\d+)/.exec(record.value)?.[1];
-    this.#values.set(record.value, number === undefined ? this.#values.get(previous?.value)! : Number(number));
+    const earlier = previous === null ? undefined : this.#values.get(previous.value);
+    this.#values.set(record.value, number === undefined ? earlier : Number(number));
     if (key !== UPDATED) return;
     const [before, after] = [previous?.value ?? "{}", record.value].map(
       (text) => (JSON.parse(text) as Stored).updates ?? [],
@@ -116,7 +120,7 @@ export class Configs implements Workload {
     const result = await application.await(
       "config()",
       "config-start",
-      client.config(key, SCHEMA, { initial: INITIAL }),
+      client.config(key, SCHEMA, { initial: INITIAL, guess: { number: GUESS } }),
     );
     this.#starting.delete(possible);
     // A bad value in the state of a node costs a second call.

@@ -80,6 +80,20 @@ describe("a lease", () => {
 });
 
 describe("a lock", () => {
+  it.each([
+    ["lease", 200],
+    ["lease token", 200],
+    ["lease force", 409],
+    ["lease token force", 409],
+  ])("that is released with %s answers the next claim with %i", async (fields, status) => {
+    const path = `/api/v1/locks/${fields.replaceAll(" ", "-")}`;
+    const { body } = await call("POST", path, { ttlMs: 60_000, delayMs: 3_600_000 });
+    const values: Record<string, unknown> = { ...body, force: true };
+    const query = fields.split(" ").map((field) => `${field}=${String(values[field])}`);
+    expect(await call("DELETE", `${path}?${query.join("&")}`)).toMatchObject({ body: { changed: 1 } });
+    expect(await call("POST", path, { ttlMs: 60_000 })).toMatchObject({ status });
+  });
+
   it("has one holder, and waiting requests get it in their order, with increasing tokens (C4)", async () => {
     const first = await call("POST", "/api/v1/locks/l", { ttlMs: 60_000, value: "first" });
     expect(await call("POST", "/api/v1/locks/l", { ttlMs: 60_000 }, 1)).toMatchObject({

@@ -48,5 +48,6 @@ export const UnlockSchema = z.strictObject({
   lease: integerText(1).describe("The lease that holds the lock, or waits for it."),
   token: integerText(1)
     .optional()
-    .describe("Takes the lock from its holder, if the holder has this fencing token. The lock's delay then starts."),
+    .describe("Releases the lock only if its holder has this fencing token."),
+  force: booleanText.describe("Takes the lock from a holder that may still be working. The lock's delay then starts."),
 });

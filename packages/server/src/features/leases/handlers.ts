@@ -1,7 +1,7 @@
 import { mapLazily } from "@dister/model/collections";
 import { DisterError, type Lease, type LeaseId, type StateReader } from "@dister/types";
 import type { MemberState } from "../../cluster/member-state.ts";
-import type { Handlers } from "../../dispatch/call.ts";
+import type { Call, Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";
 import type { Policy } from "../../dispatch/policy.ts";
 import type { Writes } from "../../dispatch/writes.ts";
@@ -100,14 +100,24 @@ export function leaseHandlers({
       call.logId = acquired.logId;
       return { name: query.name, ...acquired };
     },
-    "lock.release": async ({ query: { name, lease, token } }, call) => {
+    "lock.release": async ({ query: { name, lease, token, force } }, call) => {
       const compare = token ? [{ field: "token", name, is: "=", to: token } as const] : [];
-      const then = [{ type: "unlock", name, lease, ...(token && { isForced: true as const }) } as const];
+      const isForced = force === true || (token !== undefined && isFromOutsider(call, state.lease(lease)));
+      const then = [{ type: "unlock", name, lease, ...(isForced && { isForced }) } as const];
       const { logId, changed, failed } = await writes.write({ type: "txn", compare, then, else: [] }, call);
       if (failed !== undefined) throw conflictOf(compare[failed]!, state);
       return { logId, changed };
     },
   };
+}
+
+/**
+ * True if a release cannot come from the holder: the lease belongs to another token name, or the request comes from the library,
+ * whose holders end their lease instead. In 0.6.0, `token` alone forced a release, and such callers rely on the delay.
+ */
+function isFromOutsider({ request, auth }: Call, lease: Lease | undefined): boolean {
+  if (request.numberedId !== undefined) return true;
+  return Boolean(lease?.owner) && lease?.owner !== auth.confirm().token?.name;
 }
 
 function viewLease({ id, ttlMs, owner }: Lease) {

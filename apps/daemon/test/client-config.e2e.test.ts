@@ -227,7 +227,9 @@ test("a program starts with all nodes down, serves its last configuration, and f
     ["initial", true],
     ["guess", true],
   ]);
-  await expect(start(options).client.config("unknown", TEXT, { initial: "initial", timeoutMs: 3_000 })).rejects.toMatchObject({
+  await expect(
+    start(options).client.config("unknown", TEXT, { initial: "initial", timeoutMs: 3_000 }),
+  ).rejects.toMatchObject({
     code: "DISTER_ERR_PEER_UNREACHABLE",
   });
 

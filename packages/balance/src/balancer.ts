@@ -5,6 +5,7 @@ import {
   checkFunction,
   checkInteger,
   checkMethods,
+  checkNoSurplus,
   checkNumber,
   checkOneOf,
 } from "@dister/types/internal/arguments";
@@ -94,7 +95,9 @@ export interface Balancer<T extends Candidate> {
 export function createBalancer<T extends Candidate>(
   candidates: readonly T[],
   options: BalancerOptions<T>,
+  ...surplus: never[]
 ): Balancer<T> {
+  checkNoSurplus(surplus);
   checkArray("candidates", candidates);
   checkOptions(options);
   const balancer = new ListBalancer(options);

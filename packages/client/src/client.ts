@@ -16,7 +16,7 @@ import {
 import { type Core, closeCore, createCore } from "./connection/core.ts";
 import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./connection/lease.ts";
 import type { Platform } from "./connection/platform.ts";
-import { type ClientOptions, checkedName } from "./connection/settings.ts";
+import { type ClientOptions, checkedName, invalid } from "./connection/settings.ts";
 import { ReplyError } from "./connection/transport.ts";
 import { type Namespace, namespaceMethods } from "./namespace.ts";
 import {
@@ -198,7 +198,9 @@ export interface Client extends Namespace, AsyncDisposable {
  * console.log(await client.kv.get("color"));
  * ```
  */
-export function connect(options: ClientOptions = {}): Client {
+export function connect(options: ClientOptions = {}, ...surplus: never[]): Client {
+  if (surplus.some((argument) => argument !== undefined))
+    throw invalid("argument after the options", typeof surplus[0], "none. Put all options into one object");
   const core = createCore(options, platformOf(options));
   const tables = new ServiceTables(core);
   const forApplications: Pick<Client, ApplicationMethod> = {

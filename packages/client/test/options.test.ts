@@ -46,16 +46,51 @@ test("the options of other methods are refused, and so is a second key in place 
   await expect(kv.delete("a", JSON.parse('"b"'))).rejects.toThrow("invalid options: got string, expected an object");
 });
 
-test.each([
-  ["kv.set", "ifModifyIndex"],
-  ["kv.set", "fence"],
-  ["kv.setJson", "ifModifyIndex"],
-  ["kv.setJson", "fence"],
-  ["kv.delete", "ifModifyIndex"],
-  ["kv.delete", "fence"],
-  ["releaseLock", "token"],
-])("%s refuses the condition %s if it is undefined, instead of dropping it", async (name, condition) => {
+type Field = Record<string, undefined>;
+const inOptions = (name: string) => (field: Field) => [...ARGUMENTS[name]!, field];
+const inInstance = (field: Field) => [{ name: "s", instances: [{ id: "a", ...field }] }];
+const SET_FIELDS = ["ifModifyIndex", "fence", "ifAbsent", "lease", "ttlMs", "keep"];
+
+/** The fields that protect a call, by method, and the arguments that contain such a field. Default: in the options. */
+const PROTECTING: [method: string, fields: string[], toArguments?: (field: Field) => unknown[]][] = [
+  ["kv.set", SET_FIELDS],
+  ["kv.set", SET_FIELDS, (field) => [{ k: "v" }, field]],
+  ["kv.setJson", SET_FIELDS],
+  ["kv.delete", ["ifModifyIndex", "fence"]],
+  ["txn", ["compare", "ttlMs"], (field) => [field]],
+  ["txn", ["lease", "autoPurge"], (field) => [{ then: [{ op: "put", key: "k", value: "v", ...field }] }]],
+  ["txn", ["lease", "autoPurge"], (field) => [{ else: [{ op: "put", key: "k", value: "v", ...field }] }]],
+  [
+    "txn",
+    ["is", "value", "createIndex", "modifyIndex", "lease", "exists"],
+    (field) => [{ compare: [{ key: "k", exists: true, ...field }] }],
+  ],
+  ["txn", ["token"], (field) => [{ compare: [{ lock: "l", ...field }] }]],
+  ["lock", ["delayMs"]],
+  ["withLock", ["delayMs"]],
+  ["campaign", ["delayMs"]],
+  ["once", ["delayMs"]],
+  ["releaseLock", ["token"]],
+  ["services.register", ["lease"], inInstance],
+  ["services.replace", ["lease"], inInstance],
+  ["services.setMode", ["lease"], (field) => [{ name: "s", id: "a", mode: "draining", ...field }]],
+  ["tokens.create", ["ttlMs", "quota"], (field) => [{ name: "t", ...field }]],
+  ["owners.remove", ["dryRun"], (field) => [{ name: "t", ...field }]],
+  ["nodes.invite", ["role", "ttlMs"]],
+  ["nodes.leave", ["dryRun"]],
+];
+
+test.each(
+  PROTECTING.flatMap(([name, fields, toArguments = inOptions(name)]) =>
+    fields.map((field) => [name, field, toArguments({ [field]: undefined })] as const),
+  ),
+)("%s refuses %s if it is undefined, instead of dropping it", async (name, field, args) => {
   const method = new Map(methodsOf(client)).get(name)!;
-  const result = method(...ARGUMENTS[name]!, { [condition]: undefined });
-  await expect(result).rejects.toThrow(`invalid ${condition}: got undefined`);
+  await expect(async () => method(...args)).rejects.toThrow(`invalid ${field}: got undefined`);
+  expect(fetch).not.toHaveBeenCalled();
+});
+
+test("kv.set with pairs refuses options in the place that they have after a single key", async () => {
+  const set = new Map(methodsOf(client)).get("kv.set")!;
+  await expect(set({ k: "v" }, undefined, { lease: 7 })).rejects.toThrow("a third argument");
 });

@@ -69,10 +69,13 @@ test("a lock of the role anonymous continues with the token of its team, and wit
 test.each([
   ["its holder", shop, 200],
   ["an administrator", root, 409],
-])("the delay of a lock that %s releases with its fencing token starts only for a foreign lease", async (who, caller, status) => {
-  const path = `/api/v1/locks/shop/${who.replace(" ", "-")}`;
-  const claim = { ttlMs: 600_000, delayMs: 600_000 };
-  const { lease, token } = (await request<{ lease: number; token: number }>(node, "POST", path, claim, shop)).body;
-  await request(node, "DELETE", `${path}?lease=${lease}&token=${token}`, undefined, caller);
-  expect((await request(node, "POST", path, claim, shop)).status).toBe(status);
-});
+])(
+  "the delay of a lock that %s releases with its fencing token starts only for a foreign lease",
+  async (who, caller, status) => {
+    const path = `/api/v1/locks/shop/${who.replace(" ", "-")}`;
+    const claim = { ttlMs: 600_000, delayMs: 600_000 };
+    const { lease, token } = (await request<{ lease: number; token: number }>(node, "POST", path, claim, shop)).body;
+    await request(node, "DELETE", `${path}?lease=${lease}&token=${token}`, undefined, caller);
+    expect((await request(node, "POST", path, claim, shop)).status).toBe(status);
+  },
+);

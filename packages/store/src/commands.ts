@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { type Command, DisterError, LIMITS, type StampedCommand } from "@dister/types";
 import type { Authorization } from "@dister/types/internal";
-import { checkBytes, checkFields } from "@dister/types/internal/arguments";
+import { checkBytes, checkFields, checkNoSurplus } from "@dister/types/internal/arguments";
 import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter } from "./codec/bytes.ts";
@@ -94,7 +94,8 @@ const GIVEN_FIELDS = ["command", "requestId", "timeMs", "wallMs", "authorization
  * const payload = encodeCommand({ requestId: "order-17", command: { type: "kvAdd", key: "sold", by: 1 } });
  * ```
  */
-export function encodeCommand(options: GivenCommand): Uint8Array {
+export function encodeCommand(options: GivenCommand, ...surplus: never[]): Uint8Array {
+  checkNoSurplus(surplus);
   checkFields("options", options, GIVEN_FIELDS);
   const {
     requestId = randomUUID(),

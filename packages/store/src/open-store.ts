@@ -1,5 +1,5 @@
 import { TurnScheduler } from "@dister/model/scheduling";
-import { guardedLogger } from "@dister/types/internal/arguments";
+import { checkNoSurplus, guardedLogger } from "@dister/types/internal/arguments";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { lockPath, prepareFile } from "./sqlite/database-file.ts";
 import { takeFileLock } from "./sqlite/file-lock.ts";
@@ -20,7 +20,8 @@ import { checkOptions, type StoreOptions } from "./store-arguments.ts";
  * console.log(store.kv("color").value);
  * ```
  */
-export async function openStore(options: StoreOptions): Promise<Store> {
+export async function openStore(options: StoreOptions, ...surplus: never[]): Promise<Store> {
+  checkNoSurplus(surplus);
   checkOptions(options);
   const { path, image, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = options;
   const copied = { ...options, ...(image && { image: Buffer.from(image) }) };

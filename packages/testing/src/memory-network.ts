@@ -1,5 +1,5 @@
 import type { Clock, NodeId, NodeInfo, PeerAddress, Rng } from "@dister/types";
-import { accepts } from "@dister/types/internal/arguments";
+import { accepts, checkNoSurplus } from "@dister/types/internal/arguments";
 import { type MemoryLane, MemoryPeer, type MemoryWires } from "./memory-peer.ts";
 
 /** Behavior of one direction between two nodes. */
@@ -60,7 +60,8 @@ export class MemoryNetwork implements MemoryWires {
   readonly #members = new Map<NodeId, MemoryPeer>();
 
   /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-  constructor(options: MemoryNetworkOptions) {
+  constructor(options: MemoryNetworkOptions, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     checkOptions("options", options);
     const { clock, rng, reconnectMs = 50, ...behavior } = options;
     this.clock = clock;

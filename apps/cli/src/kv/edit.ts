@@ -117,7 +117,9 @@ async function save(
 ): Promise<Reply> {
   const { modifyIndex: ifModifyIndex = 0, flags, lease } = before ?? {};
   try {
-    return done(await repeatable(client.kv.set(key, value, { ifModifyIndex, flags, lease, message })));
+    return done(
+      await repeatable(client.kv.set(key, value, { ifModifyIndex, flags, ...(lease && { lease }), message })),
+    );
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
     const other = await client.kv.record(key);

@@ -32,16 +32,18 @@ export async function runTransaction(
   const { ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
   const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
   const writes = [...(lists.then ?? []), ...(lists.else ?? [])].filter(({ op }) => !op.startsWith("get"));
-  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write).catch((error: unknown) => {
-    // A transaction that only reads has changed nothing, so it must not end with the exit code of an unknown outcome.
-    if (writes.length > 0 || ttlMs !== undefined || !isDisterError(error, "DISTER_ERR_TIMEOUT")) throw error;
-    const request = { urls: [], change: false };
-    throw new CommandError(
-      error.code,
-      error.message + hintText(error, request),
-      describeError(error, request).exitCode,
-    );
-  });
+  const result = await client
+    .txn({ ...Object.fromEntries(decoded), ...(ttlMs !== undefined && { ttlMs }) }, write)
+    .catch((error: unknown) => {
+      // A transaction that only reads has changed nothing, so it must not end with the exit code of an unknown outcome.
+      if (writes.length > 0 || ttlMs !== undefined || !isDisterError(error, "DISTER_ERR_TIMEOUT")) throw error;
+      const request = { urls: [], change: false };
+      throw new CommandError(
+        error.code,
+        error.message + hintText(error, request),
+        describeError(error, request).exitCode,
+      );
+    });
   const results = result.results.map((record) => record && shownRecord(record, flag));
   return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
 }

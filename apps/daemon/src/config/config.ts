@@ -3,7 +3,7 @@ import { resolve, sep } from "node:path";
 import { repeatedKey, repeatedKeyText } from "@dister/model/json";
 import { parseDuration } from "@dister/model/text";
 import { type Config, DisterError, ROLE } from "@dister/types";
-import { accepts, checkObject, invalidArgument, nearest } from "@dister/types/internal/arguments";
+import { accepts, checkNoSurplus, checkObject, invalidArgument, nearest } from "@dister/types/internal/arguments";
 import { assertPrivatePath } from "@dister/types/internal/files";
 import { CONFIG_DEFAULTS, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
@@ -99,7 +99,8 @@ export function isBooleanFlag(flag: string): boolean {
  * const config = loadConfig({ env: process.env, flags: new Map([["minnode", "1"]]) });
  * ```
  */
-export function loadConfig(options: ConfigSources): Config {
+export function loadConfig(options: ConfigSources, ...surplus: never[]): Config {
+  checkNoSurplus(surplus);
   checkSources("options", options);
   const { cfg, env, flags } = options;
   const tree: Tree = {};

@@ -27,7 +27,7 @@ import {
   type Ports,
   ROLE,
 } from "@dister/types";
-import { CONTRACT_CHECKS, checkFields, guardedLogger } from "@dister/types/internal/arguments";
+import { CONTRACT_CHECKS, checkFields, checkNoSurplus, guardedLogger } from "@dister/types/internal/arguments";
 import { assertNodeVersion } from "@dister/types/internal/platform";
 import { ConfigSchema, parseOrThrow } from "@dister/types/internal/schemas";
 import { sleep } from "@dister/types/internal/timers";
@@ -123,7 +123,8 @@ export interface CreateNodeOptions extends ConfigInput {
  * await node.stop();
  * ```
  */
-export async function createNode(options: CreateNodeOptions = {}): Promise<RunningNode> {
+export async function createNode(options: CreateNodeOptions = {}, ...surplus: never[]): Promise<RunningNode> {
+  checkNoSurplus(surplus);
   checkFields("options", options, [...Object.keys(ConfigSchema.shape), "logger", "audit"]);
   const { logger = NO_LOGGER, audit, ...keys } = options;
   CONTRACT_CHECKS.logger("options.logger", logger);

@@ -1,6 +1,6 @@
 import { type Client, connect } from "@dister/client";
 import type { ConfigInput } from "@dister/types";
-import { checkInteger, checkObject } from "@dister/types/internal/arguments";
+import { checkInteger, checkNoSurplus, checkObject } from "@dister/types/internal/arguments";
 import { DaemonGroup } from "./daemon-group.ts";
 
 /** Keys of the configuration file. `Checks.dampingMs` is 0 by default. Paths must be absolute. */
@@ -46,7 +46,8 @@ export interface TestCluster extends AsyncDisposable {
  * await node.client.kv.set("color", "blue");
  * ```
  */
-export async function startTestNode(config: TestConfig = {}): Promise<TestNode> {
+export async function startTestNode(config: TestConfig = {}, ...surplus: never[]): Promise<TestNode> {
+  checkNoSurplus(surplus);
   const cluster = await startTestCluster(1, config);
   const stop = (): Promise<void> => cluster.stop();
   return { url: cluster.urls[0]!, client: cluster.client, stop, [Symbol.asyncDispose]: stop };
@@ -68,7 +69,9 @@ export async function startTestNode(config: TestConfig = {}): Promise<TestNode> 
 export async function startTestCluster(
   count = 3,
   config: TestConfig | ((node: number) => TestConfig) = {},
+  ...surplus: never[]
 ): Promise<TestCluster> {
+  checkNoSurplus(surplus);
   checkInteger("count", count, 1);
   if (typeof config !== "function") checkObject("config", config);
   const configOf = (node: number, own: TestConfig = {}): TestConfig => {

@@ -8,7 +8,7 @@ import {
   type WriteOptions,
 } from "../connection/caller.ts";
 import { type OwnToken, ownToken } from "../connection/own-token.ts";
-import { assertOptions } from "../connection/settings.ts";
+import { assertConditions, assertOptions } from "../connection/settings.ts";
 import type { RevisionsOption, WriteResult } from "../kv/kv.ts";
 
 /** Describes a token to create. docs/reference/access.md explains the rules. */
@@ -90,6 +90,7 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
       forServer: (options) => caller.call("token.forServer", {}, options),
       async create(token, options) {
         assertOptions(token, ["name", "rules", "roles", "ttlMs", "quota"]);
+        assertConditions(token, ["ttlMs", "quota"]);
         return await caller.call("token.create", { body: token }, options);
       },
       list: (options) => caller.call("token.list", WHOLE_LIST, options).then(itemsOf),
@@ -101,7 +102,10 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
         caller
           .call("owner.list", { query: { limit: options?.limit ?? 0 } }, options, ["limit", ...CALL_OPTIONS])
           .then(itemsOf),
-      remove: (query, options) => caller.call("owner.remove", { query }, options),
+      async remove(query, options) {
+        assertConditions(query, ["dryRun"]);
+        return await caller.call("owner.remove", { query }, options);
+      },
     },
     roles: {
       list: (options) =>

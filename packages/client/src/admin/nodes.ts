@@ -7,6 +7,7 @@ import {
   WHOLE_LIST,
   type WriteOptions,
 } from "../connection/caller.ts";
+import { assertConditions } from "../connection/settings.ts";
 import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeInput } from "../services/services.ts";
 
 /** A machine with its services. docs/reference/http-api.md describes the fields. */
@@ -129,8 +130,9 @@ export function nodesClient(caller: Caller): NodesClient {
         MODE_OPTIONS,
       ),
     list: (options) => caller.call("member.list", WHOLE_LIST, options).then(itemsOf),
-    async leave(options) {
-      await caller.call("machine.leave", { body: { dryRun: options?.dryRun } }, options, ["dryRun", ...CALL_OPTIONS]);
+    async leave(options = {}) {
+      assertConditions(options, ["dryRun"]);
+      await caller.call("machine.leave", { body: { dryRun: options.dryRun } }, options, ["dryRun", ...CALL_OPTIONS]);
     },
     async add(addresses, options) {
       await caller.call("member.add", { body: { addresses: [addresses].flat() } }, options);
@@ -138,7 +140,8 @@ export function nodesClient(caller: Caller): NodesClient {
     async remove(names, options) {
       await caller.call("member.remove", { query: { name: names } }, options);
     },
-    invite(options = {}) {
+    async invite(options = {}) {
+      assertConditions(options, ["role", "ttlMs"]);
       const { role, name, services = [], reusable, ttlMs } = options;
       const body = { role, name, services: services.length > 0 ? [...services] : undefined, reusable, ttlMs };
       return caller.call("invitation.create", { body }, options, INVITE_OPTIONS);

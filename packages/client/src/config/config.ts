@@ -52,7 +52,8 @@ export async function openConfig<Output, Input>(
   assertOptions(options, ["initial", "guess", ...CALL_OPTIONS]);
   assertFunction(schema?.["~standard"]?.validate, "schema.~standard.validate");
   const timeoutMs = checkedTimeout(options.timeoutMs ?? core.settings.timeoutMs);
-  const parse = (value?: Input) => (value === undefined ? undefined : parseVersion(schema, key, encodeJson(value, key)));
+  const parse = (value?: Input) =>
+    value === undefined ? undefined : parseVersion(schema, key, encodeJson(value, key));
   const definition = { key, schema, initial: await parse(options.initial), guess: await parse(options.guess) };
   const source = new ConfigSource(core, definition);
   const scope = core.tasks.scope();
@@ -81,7 +82,10 @@ export async function openConfig<Output, Input>(
 function explainInitial(error: unknown, key: string): unknown {
   if (!isDisterError(error) || !(isRetryable(error) || error.code === "DISTER_ERR_INVALID")) return error;
   const advice = `initial applies only if '${key}' is known to be missing. To start without a valid value from the cluster, give connect a cacheDir, or give config a guess`;
-  return new DisterError(error.code, error.details, { message: `${error.message}. The option ${advice}`, cause: error });
+  return new DisterError(error.code, error.details, {
+    message: `${error.message}. The option ${advice}`,
+    cause: error,
+  });
 }
 
 /** Implements {@link Config}, with the states that a {@link ConfigSource} yields. */

@@ -232,8 +232,8 @@ export function assertOptions<Options extends object, const Names extends readon
 }
 
 /**
- * Refuses a condition that is given as undefined. In JavaScript, that is what a wrong property yields, and the write would then
- * have no condition.
+ * Refuses undefined for an option that protects: a condition, a lifetime, or a dry run. In JavaScript, that is what a wrong property
+ * yields, and the call would then go ahead without the protection.
  * @throws DisterError `DISTER_ERR_INVALID`.
  */
 export function assertConditions<Options extends object>(
@@ -242,7 +242,7 @@ export function assertConditions<Options extends object>(
 ): void {
   for (const name of names) {
     if (Object.hasOwn(options ?? {}, name) && options[name] === undefined)
-      throw invalid(name, "undefined", "a value. Leave the option out for a call without this condition");
+      throw invalid(name, "undefined", `a value. For a call without ${name}, leave the field out`);
   }
 }
 

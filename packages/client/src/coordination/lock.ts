@@ -18,7 +18,7 @@ export interface LockOptions extends LeaseOptions {
    */
   readonly waitMs?: number | undefined;
   /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
-  readonly delayMs?: number | undefined;
+  readonly delayMs?: number;
 }
 
 /** Options of `releaseLock`. */
@@ -91,16 +91,16 @@ export async function releaseLock(
   if (token !== holder?.token) {
     throw conflict("fence", `lock '${name}' is not held with token ${token}`, { lock: name });
   }
+  // A node forces every release that comes from the library. Nodes of 0.6.0 would refuse the parameter `force`.
   if (holder !== null)
     await caller.call("lock.release", { query: { name, lease: holder.lease, token } }, options, allowed);
   return holder;
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID`. */
-export function lockRequest(
-  name: string,
-  { value = "", ttlMs, waitMs, delayMs = 0, timeoutMs }: LockOptions,
-): LockRequest {
+export function lockRequest(name: string, options: LockOptions): LockRequest {
+  assertConditions(options, ["delayMs"]);
+  const { value = "", ttlMs, waitMs, delayMs = 0, timeoutMs } = options;
   const waitMsMax = Number.MAX_SAFE_INTEGER;
   return {
     name: checkedName(name),

@@ -75,12 +75,12 @@ export interface Conditions extends WriteOptions {
   readonly fence?: string;
 }
 
-/** Options of `kv.set` and `kv.setJson`. */
+/** Options of `kv.set` and `kv.setJson`. Like the conditions, `ifAbsent`, `lease`, `ttlMs`, and `keep` cannot be given as undefined. */
 export interface SetOptions extends Conditions {
   /** Write only if the keys do not exist. */
   readonly ifAbsent?: boolean;
   /** Id of a lease that deletes the keys when it ends. Without one or `keep`, the keys are permanent. */
-  readonly lease?: number | undefined;
+  readonly lease?: number;
   /**
    * Attaches the keys to a new lease of this many milliseconds. The result contains its id as `lease`, and the caller must renew
    * it.
@@ -228,7 +228,9 @@ export class Kv implements KvClient {
     const isOne = typeof first === "string";
     const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
-    assertConditions(options, CONDITIONS);
+    if (!isOne && third !== undefined)
+      throw invalid("options", "a third argument", "the options right after the pairs");
+    assertConditions(options, [...CONDITIONS, "ifAbsent", "lease", "ttlMs", "keep"]);
     const { ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, keep, message } = options;
     const query = {
       ifModifyIndex,

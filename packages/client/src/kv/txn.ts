@@ -1,7 +1,7 @@
 import type { LogId } from "@dister/types";
 import type { Comparison, OperationBody, OperationReply } from "@dister/types/internal";
 import type { Caller, WriteOptions } from "../connection/caller.ts";
-import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
+import { assertConditions, assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { decodeRecord, encodeValue, type KvRecord, type Value } from "../connection/values.ts";
 import { absolutePrefix } from "./kv.ts";
 
@@ -71,6 +71,7 @@ export async function runTransaction(
   options?: WriteOptions,
 ): Promise<TransactionResult> {
   assertOptions(transaction, ["compare", "then", "else", "ttlMs"]);
+  assertConditions(transaction, ["compare", "ttlMs"]);
   const { compare, then, else: otherwise, ttlMs } = transaction;
   const encode = (steps?: readonly Step[]) => steps?.map((step) => encodeStep(step, namespace));
   const body = { compare: encode(compare), then: encode(then), else: encode(otherwise), ttlMs };
@@ -81,11 +82,14 @@ export async function runTransaction(
 
 type Step = Condition | Operation;
 
+const PROTECTING_FIELDS = ["is", "value", "createIndex", "modifyIndex", "exists", "token", "lease", "autoPurge"];
+
 /** Adds the namespace to a condition or an operation, and encodes its value. The node validates the other fields. */
 function encodeStep(step: Step, namespace: string): object {
+  assertConditions<Record<string, unknown>>(step, PROTECTING_FIELDS);
   if ("encoding" in step) throw invalid("field", "encoding", "a Uint8Array as value");
   if ("lock" in step) return { ...step, lock: namespace + checkedName(step.lock, "lock") };
   if ("prefix" in step) return { ...step, prefix: absolutePrefix(step.prefix, namespace) };
   const key = namespace + checkedName(step.key, "key");
-  return { ...step, key, ...("value" in step && step.value !== undefined && encodeValue(step.value, key)) };
+  return { ...step, key, ...("value" in step && encodeValue(step.value!, key)) };
 }

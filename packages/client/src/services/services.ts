@@ -11,7 +11,7 @@ import {
   type WriteOptions,
 } from "../connection/caller.ts";
 import { ownToken } from "../connection/own-token.ts";
-import { checkedInteger, checkedName } from "../connection/settings.ts";
+import { assertConditions, checkedInteger, checkedName } from "../connection/settings.ts";
 import { READ_OPTIONS, type ReadOptions, type RevisionsOption, type WriteResult } from "../kv/kv.ts";
 import type { Service, ServiceChecks, ServiceDefinition } from "./instances.ts";
 
@@ -114,6 +114,13 @@ export interface ServicesClient {
   remove(names: string | readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
+/** Returns the definitions as a list. The node validates their fields, but never sees one that is undefined. */
+function definitions(services: ServiceDefinition | readonly ServiceDefinition[]): ServiceDefinition[] {
+  const list = [services].flat();
+  for (const instance of list.flatMap((service) => service?.instances ?? [])) assertConditions(instance, ["lease"]);
+  return list;
+}
+
 export function servicesClient(caller: Caller): ServicesClient {
   return {
     async list(options = {}) {
@@ -138,11 +145,12 @@ export function servicesClient(caller: Caller): ServicesClient {
         throw error;
       }
     },
-    register: (services, options) => caller.call("service.setMany", { body: [services].flat() }, options),
-    replace: (services, options) =>
-      caller.call("service.setMany", { query: { replace: true }, body: [services].flat() }, options),
+    register: async (services, options) => caller.call("service.setMany", { body: definitions(services) }, options),
+    replace: async (services, options) =>
+      caller.call("service.setMany", { query: { replace: true }, body: definitions(services) }, options),
     removeInstances: (instances, options) => caller.call("instance.deleteMany", { body: [instances].flat() }, options),
     async setMode({ name, id, ...body }, options = {}) {
+      assertConditions(body, ["lease"]);
       return caller.call("instance.setMode", { body, ...modeInput({ name, id }, options) }, options, MODE_OPTIONS);
     },
     checks: async (name, options) =>

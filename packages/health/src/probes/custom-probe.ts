@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { isAbsolute } from "node:path";
-import { accepts, checkBoolean, checkOneOf, invalidArgument } from "@dister/types/internal/arguments";
+import { accepts, checkBoolean, checkNoSurplus, checkOneOf, invalidArgument } from "@dister/types/internal/arguments";
 import {
   ANY_TEXT,
   type Finish,
@@ -56,7 +56,8 @@ const checkOptions = accepts.fields<CustomProbeOptions>({
  * Runs an allowed executable: ok if it prints `1` and only white space around it, unless `result` is set. It runs as
  * the user of this process, in `/`, without input. At its end or timeout, the rest of its process group is killed.
  */
-export async function customProbe(options: CustomProbeOptions): Promise<ProbeResult> {
+export async function customProbe(options: CustomProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) => {
     const argv = argvOf(options.script);

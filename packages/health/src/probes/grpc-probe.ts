@@ -1,7 +1,7 @@
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
 import { isIPv6, type Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { accepts } from "@dister/types/internal/arguments";
+import { accepts, checkNoSurplus } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
 import { HOST_CHECKS, type HostOptions, usesTls } from "./driver-socket.ts";
 import { grpcHealthRequest, readGrpcHealthReply } from "./grpc-health.ts";
@@ -19,7 +19,8 @@ const REPLY_BYTES_MAX = 1_024;
 const checkOptions = accepts.fields<GrpcProbeOptions>({ service: accepts.optional(ANY_TEXT), ...HOST_CHECKS });
 
 /** Calls the standard health service, `grpc.health.v1.Health/Check`: ok if the status is SERVING. */
-export async function grpcProbe(options: GrpcProbeOptions): Promise<ProbeResult> {
+export async function grpcProbe(options: GrpcProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) => {
     let session: ClientHttp2Session | undefined;

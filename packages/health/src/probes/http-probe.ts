@@ -2,7 +2,7 @@ import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { type Clock, DisterError } from "@dister/types";
 import { parseCheckHeaders, parseExpectedStatus } from "@dister/types/internal";
-import { accepts, checkBoolean } from "@dister/types/internal/arguments";
+import { accepts, checkBoolean, checkNoSurplus } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { allowAddress, guardedLookup } from "./address-guard.ts";
 import {
@@ -96,7 +96,8 @@ const checkOptions = accepts.fields<HttpProbeOptions>({
  * const { ok, output } = await httpProbe({ url: "http://127.0.0.1:8080/health", expect: "200-299", timeoutMs: 2_000 });
  * ```
  */
-export async function httpProbe(options: HttpProbeOptions): Promise<ProbeResult> {
+export async function httpProbe(options: HttpProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   const expectation = expectationOf(options);
   const headers = read("headers", options.headers ?? "", parseCheckHeaders);

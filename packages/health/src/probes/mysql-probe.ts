@@ -1,12 +1,14 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
+import { checkNoSurplus } from "@dister/types/internal/arguments";
 import type { Connection } from "mysql2";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { type DriverSocket, driver, startTls, usesTls } from "./driver-socket.ts";
 import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
 
 /** Logs in to MySQL or MariaDB and runs `select 1`. Needs the driver `mysql2`. */
-export function mysqlProbe(options: DatabaseProbeOptions): Promise<ProbeResult> {
+export async function mysqlProbe(options: DatabaseProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   return databaseProbe(start, options);
 }
 

@@ -1,3 +1,4 @@
+import { checkNoSurplus } from "@dister/types/internal/arguments";
 import type { Client } from "pg";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { certificateName, type DriverSocket, driver, guardEvents, usesTls } from "./driver-socket.ts";
@@ -6,7 +7,8 @@ import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
 const INVALID_REPLY = "login refused or invalid reply";
 
 /** Logs in to PostgreSQL and runs `select 1`. Needs the driver `pg`. */
-export function pgsqlProbe(options: DatabaseProbeOptions): Promise<ProbeResult> {
+export async function pgsqlProbe(options: DatabaseProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   return databaseProbe(start, options);
 }
 

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { accepts } from "@dister/types/internal/arguments";
+import { accepts, checkNoSurplus } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
 import { HOST_CHECKS, type HostOptions } from "./driver-socket.ts";
 import { ANY_TEXT, type Finish, type ProbeResult, runProbe } from "./probe.ts";
@@ -27,7 +27,8 @@ const checkOptions = accepts.fields<RedisProbeOptions>({
 });
 
 /** Logs in if there is a user or a password, and sends PING: ok if the reply is PONG. */
-export async function redisProbe(options: RedisProbeOptions): Promise<ProbeResult> {
+export async function redisProbe(options: RedisProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) => {
     const { user, pass } = options;

@@ -1,5 +1,5 @@
 import type { Clock } from "@dister/types";
-import { accepts, checkFunction } from "@dister/types/internal/arguments";
+import { accepts, checkFunction, checkNoSurplus } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { type NameLookup, systemLookup } from "./address-guard.ts";
 
@@ -26,7 +26,8 @@ const TIMEOUT_MS = 1_000;
  * lookups of one name share the result, and names that timed out the last time are resolved one after the other, which
  * leaves capacity for the others.
  */
-export function sharedLookup(options: SharedLookupOptions = {}): NameLookup {
+export function sharedLookup(options: SharedLookupOptions = {}, ...surplus: never[]): NameLookup {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   const { lookup = systemLookup, clock = systemClock } = options;
   const pending = new Map<string, ReturnType<NameLookup>>();

@@ -1,4 +1,4 @@
-import { accepts } from "@dister/types/internal/arguments";
+import { accepts, checkNoSurplus } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
 import { HOST_CHECKS, type HostOptions } from "./driver-socket.ts";
 import { type ProbeResult, runProbe } from "./probe.ts";
@@ -15,7 +15,8 @@ const checkOptions = accepts.fields<TcpProbeOptions>(HOST_CHECKS);
  * const { ok, failure, latencyMs } = await tcpProbe({ host: "127.0.0.1", port: 5432, timeoutMs: 2_000 });
  * ```
  */
-export async function tcpProbe(options: TcpProbeOptions): Promise<ProbeResult> {
+export async function tcpProbe(options: TcpProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) =>
     openConnection(options, finish, { onOpen: () => finish("passed", "connected") }),

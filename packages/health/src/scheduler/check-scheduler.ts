@@ -1,5 +1,11 @@
 import { type Clock, DisterError, LIMITS, type Logger, type Rng, STATUS, type Status, type Timer } from "@dister/types";
-import { accepts, CONTRACT_CHECKS, checkFunction, guardedLogger } from "@dister/types/internal/arguments";
+import {
+  accepts,
+  CONTRACT_CHECKS,
+  checkFunction,
+  checkNoSurplus,
+  guardedLogger,
+} from "@dister/types/internal/arguments";
 import { systemClock, systemRng } from "@dister/types/system";
 import { ANY_NUMBER, type ProbeResult } from "../probes/probe.ts";
 import { CheckQueue, type QueuedCheck } from "./check-queue.ts";
@@ -143,7 +149,8 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   #stopped = false;
 
   /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-  constructor(options: CheckSchedulerOptions<T>) {
+  constructor(options: CheckSchedulerOptions<T>, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     checkOptions("options", options);
     const { clock = systemClock, rng = systemRng } = options;
     this.#options = { ...options, ...schedulerOptions(options), clock, rng, logger: guardedLogger(options.logger) };

@@ -1,5 +1,5 @@
 import { DisterError, STATUS, type Status } from "@dister/types";
-import { checkFields, invalidArgument } from "@dister/types/internal/arguments";
+import { checkFields, checkNoSurplus, invalidArgument } from "@dister/types/internal/arguments";
 
 /** Number of consecutive results that change a status. */
 export interface RiseFallOptions {
@@ -29,7 +29,8 @@ export class RiseFall {
   #against: { status: Status; count: number } = { status: STATUS.dead, count: 0 };
 
   /** @throws DisterError `DISTER_ERR_INVALID` if `rise` or `fall` is not a whole number from 1, or `initial` is no status. */
-  constructor(options: RiseFallOptions) {
+  constructor(options: RiseFallOptions, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     checkFields("options", options, ["rise", "fall", "initial"]);
     this.#rise = countOf("rise", options.rise);
     this.#fall = countOf("fall", options.fall);

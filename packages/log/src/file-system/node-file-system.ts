@@ -25,6 +25,7 @@ import {
   checkFields,
   checkFunction,
   checkInteger,
+  checkNoSurplus,
   checkOneOf,
   checkString,
   invalidArgument,
@@ -76,7 +77,8 @@ export class NodeFileSystem implements FileSystem {
    * @param options.lock - locks a file and returns the function that unlocks it. The default identifies the owner by process id, so it
    *   does not work between containers.
    */
-  constructor(options: { readonly lock?: (path: string) => () => void } = {}) {
+  constructor(options: { readonly lock?: (path: string) => () => void } = {}, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     checkFields("options", options, ["lock"]);
     const { lock = takeLock } = options;
     checkFunction("options.lock", lock);

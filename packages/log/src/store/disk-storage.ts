@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { ReplicaStorage } from "@dister/types";
-import { checkFields, checkString } from "@dister/types/internal/arguments";
+import { checkFields, checkNoSurplus, checkString } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { FileWatch } from "../file-system/file-watch.ts";
 import { NodeFileSystem } from "../file-system/node-file-system.ts";
@@ -16,7 +16,8 @@ import { openLog } from "./open-log.ts";
  * const replica = await startReplica({ address, network, stateMachine, storage: diskStorage("/var/lib/queue") });
  * ```
  */
-export function diskStorage(directory: string, options: Partial<LogTuning> = {}): ReplicaStorage {
+export function diskStorage(directory: string, options: Partial<LogTuning> = {}, ...surplus: never[]): ReplicaStorage {
+  checkNoSurplus(surplus);
   checkString("directory", directory);
   checkFields("options", options, Object.keys(LOG_DEFAULTS));
   const tuning = tuningOf(options);

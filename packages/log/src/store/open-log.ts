@@ -5,6 +5,7 @@ import {
   checkFields,
   checkHexId,
   checkMethods,
+  checkNoSurplus,
   checkObject,
   checkString,
   guardedLogger,
@@ -57,7 +58,8 @@ const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove"
  * for (const { index, payload } of log.read(log.firstIndex())) console.log(index, payload.toString());
  * ```
  */
-export async function openLog(options: LogOptions): Promise<DiskLog> {
+export async function openLog(options: LogOptions, ...surplus: never[]): Promise<DiskLog> {
+  checkNoSurplus(surplus);
   const context = contextOf(options);
   context.fileSystem.makeDirectory(context.directory);
   const unlock = context.fileSystem.lock(join(context.directory, "lock"));

@@ -12,7 +12,13 @@ import {
   type Rng,
 } from "@dister/types";
 import { assertFormat, drawHexId, isHexId, NO_MEMBERSHIP } from "@dister/types/internal";
-import { CONTRACT_CHECKS, checkFunction, checkHexId, checkString } from "@dister/types/internal/arguments";
+import {
+  CONTRACT_CHECKS,
+  checkFunction,
+  checkHexId,
+  checkNoSurplus,
+  checkString,
+} from "@dister/types/internal/arguments";
 import { systemRng } from "@dister/types/system";
 import { replaceDurably, replaceDurablyNow } from "../durable-file.ts";
 import { TaskQueue } from "../task-queue.ts";
@@ -102,7 +108,11 @@ export class IdentityFile {
    * @throws DisterError `DISTER_ERR_IDENTITY` if the directory belongs to another group or the file is not readable;
    *   `DISTER_ERR_NEWER` if it has the format of another release.
    */
-  static open(options: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string }): IdentityFile {
+  static open(
+    options: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string },
+    ...surplus: never[]
+  ): IdentityFile {
+    checkNoSurplus(surplus);
     checkOpenOptions("options", options);
     const { fileSystem, directory, group, rng = systemRng } = options;
     fileSystem.makeDirectory(directory);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { DisterError, type LogStore, type NodeId, type NodeInfo, type StateMachine } from "@dister/types";
-import { CONTRACT_CHECKS } from "@dister/types/internal/arguments";
+import { CONTRACT_CHECKS, checkNoSurplus } from "@dister/types/internal/arguments";
 import { assertNodeVersion } from "@dister/types/internal/platform";
 import { IdentityFile } from "../identity/identity-file.ts";
 import { openStateMachine, storedIndexOf } from "../simple-state-machine.ts";
@@ -44,7 +44,11 @@ const GROUP = "replica.raft.dister";
  * await replica.propose("hello");
  * ```
  */
-export async function startReplica<Result>(options: ReplicaOptions<Result>): Promise<Replica<Result>> {
+export async function startReplica<Result>(
+  options: ReplicaOptions<Result>,
+  ...surplus: never[]
+): Promise<Replica<Result>> {
+  checkNoSurplus(surplus);
   assertNodeVersion(process.versions.node, "@dister/raft");
   const settings = replicaSettings(options);
   const lifetime = new Lifetime();

@@ -1,6 +1,7 @@
 import { rankByKey } from "@dister/balance";
 import { DisterError, LIMITS, type NodeInfo, type ObservedAddress, ROLE, type Timer } from "@dister/types";
 import { type AdapterRelay, ANONYMOUS, drawHexId, type Finding } from "@dister/types/internal";
+import { checkNoSurplus } from "@dister/types/internal/arguments";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
@@ -90,7 +91,8 @@ export class ClientNode {
    * Prepares the node, but opens no port before `start`. The role of `self` must be `ROLE.client`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(options: ClientNodeOptions) {
+  constructor(options: ClientNodeOptions, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     const { components, settings } = clientArguments(options);
     const { self, identity, clock, scheduler, network, rng, logger, transport } = components;
     this.#components = components;

@@ -13,7 +13,7 @@ import {
   RAFT_ROLE,
 } from "@dister/types";
 import { type Backend, drawHexId, stateVersionOf, voterIds } from "@dister/types/internal";
-import { checkNumber } from "@dister/types/internal/arguments";
+import { checkNoSurplus, checkNumber } from "@dister/types/internal/arguments";
 import { sleep } from "@dister/types/internal/timers";
 import { Formation } from "../cluster/bootstrap/formation.ts";
 import { SplitBrainCheck } from "../cluster/bootstrap/split-brain-check.ts";
@@ -113,7 +113,8 @@ export class MemberNode {
    * Prepares the node, but opens no port before `start`. The caller closes the components after `stop`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(options: MemberNodeOptions) {
+  constructor(options: MemberNodeOptions, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     const { components, settings } = memberArguments(options);
     raftOptions(settings.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.
     const { self, state, clock, transport, identity, network, rng, logger } = components;

@@ -1,4 +1,5 @@
 import { type FileSystem, isDisterError } from "@dister/types";
+import { checkNoSurplus } from "@dister/types/internal/arguments";
 import { expect, expectCode, expectEqual, openSuite, type Suite } from "./suite.ts";
 
 /** A file system and an empty directory in it. */
@@ -8,7 +9,8 @@ export interface FileSystemSubject {
 }
 
 /** Tests for every `FileSystem`. Survival of power loss is excluded: it requires a disk that can lose data. */
-export function fileSystemConformance(suite: Suite<FileSystemSubject>): void {
+export function fileSystemConformance(suite: Suite<FileSystemSubject>, ...surplus: never[]): void {
+  checkNoSurplus(surplus);
   const check = openSuite("FileSystem", suite);
 
   check("makeDirectory creates parents and accepts an existing directory", ({ fileSystem, directory }) => {

@@ -1,5 +1,5 @@
 import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type LogEntry, type LogStore } from "@dister/types";
-import { accepts, checkFunction } from "@dister/types/internal/arguments";
+import { accepts, checkFunction, checkNoSurplus } from "@dister/types/internal/arguments";
 import { expect, expectCode, expectEqual, openSuite, type Suite } from "./suite.ts";
 
 /**
@@ -26,7 +26,8 @@ const NODE = "00000000000000AB";
  * });
  * ```
  */
-export function logStoreConformance(suite: LogStoreSuite): void {
+export function logStoreConformance(suite: LogStoreSuite, ...surplus: never[]): void {
+  checkNoSurplus(surplus);
   const check = openSuite("LogStore", suite, { restart: accepts.optional(checkFunction) });
 
   check("a new log is empty and starts before index 1", async (log) => {

@@ -7,6 +7,7 @@ import {
   type NodeInfo,
   type PeerRpc,
 } from "@dister/types";
+import { checkNoSurplus } from "@dister/types/internal/arguments";
 import { expect, expectEqual, openSuite, type Suite } from "./suite.ts";
 import type { TransportLab, TransportNode } from "./transport.ts";
 
@@ -84,7 +85,8 @@ function expectCode(outcome: Outcome<unknown>, code: ErrorCode): DisterError {
 }
 
 /** Tests for every {@link PeerRpc}, together with the transport that connects it to its peers. */
-export function peerRpcConformance(suite: Suite<PeerLab>): void {
+export function peerRpcConformance(suite: Suite<PeerLab>, ...surplus: never[]): void {
+  checkNoSurplus(surplus);
   const check = openSuite("PeerRpc", suite);
   answerChecks(check);
   failureChecks(check);

@@ -13,6 +13,7 @@ import {
   type TransportReceiver,
 } from "@dister/types";
 import { messagePort } from "@dister/types/internal";
+import { checkNoSurplus } from "@dister/types/internal/arguments";
 import { expect, expectEqual, openSuite, type Suite } from "./suite.ts";
 
 /** A node in a test. */
@@ -198,7 +199,8 @@ async function ended<T>(lab: TransportLab, promise: Promise<T>, what: string): P
 }
 
 /** Tests for every {@link Transport}. */
-export function transportConformance(suite: Suite<TransportLab>): void {
+export function transportConformance(suite: Suite<TransportLab>, ...surplus: never[]): void {
+  checkNoSurplus(surplus);
   const check = openSuite("Transport", suite);
   messageChecks(check);
   connectionChecks(check);

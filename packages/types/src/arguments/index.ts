@@ -8,6 +8,7 @@ export {
   checkFunction,
   checkInteger,
   checkMethods,
+  checkNoSurplus,
   checkNumber,
   checkObject,
   checkOneOf,

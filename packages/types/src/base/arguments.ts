@@ -39,6 +39,13 @@ export function checkFields(field: string, value: unknown, names: readonly strin
   throw new DisterError("DISTER_ERR_INVALID", { field, got: `the field "${unknown}"`, allowed });
 }
 
+/** Accepts the rest parameter of a factory if it is empty, so that a second object of options is not ignored. */
+export function checkNoSurplus(surplus: readonly unknown[]): void {
+  const given = surplus.find((argument) => argument !== undefined);
+  if (given !== undefined)
+    throw invalidArgument("argument after the options", given, "none. Put all options into one object");
+}
+
 /** Accepts an object with the given methods, such as an implementation of a contract. */
 export function checkMethods(field: string, value: unknown, names: readonly string[]): void {
   checkObject(field, value);

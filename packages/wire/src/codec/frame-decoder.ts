@@ -1,6 +1,6 @@
 import { type DisterError, isDisterError, LIMITS } from "@dister/types";
 import { invariant } from "@dister/types/internal";
-import { checkBytes, checkFields, checkInteger } from "@dister/types/internal/arguments";
+import { checkBytes, checkFields, checkInteger, checkNoSurplus } from "@dister/types/internal/arguments";
 import {
   badFrame,
   CRC_OFFSET,
@@ -35,7 +35,8 @@ export class FrameDecoder {
   #header: FrameHeader | undefined;
   #failure: DisterError | undefined;
 
-  constructor(options: { readonly bodyBytesMax?: number } = {}) {
+  constructor(options: { readonly bodyBytesMax?: number } = {}, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     checkFields("options", options, ["bodyBytesMax"]);
     const { bodyBytesMax = LIMITS.frameBytesMax } = options;
     checkInteger("options.bodyBytesMax", bodyBytesMax);

@@ -6,6 +6,7 @@ import {
   accepts,
   CONTRACT_CHECKS,
   checkBoolean,
+  checkNoSurplus,
   checkPort,
   checkString,
   invalidArgument,
@@ -57,7 +58,9 @@ export async function send(
   target: Socket | { readonly host: string; readonly port: number },
   msg: OutgoingMsg,
   options: SendOptions = {},
+  ...surplus: never[]
 ): Promise<void> {
+  checkNoSurplus(surplus);
   const own = !(target instanceof Socket);
   if (own) checkAddress("target", target);
   checkSendOptions("options", options);
@@ -99,7 +102,12 @@ async function frameOf(msg: OutgoingMsg, { compress = false }: SendOptions): Pro
  * const { head, body } = await receive(socket, { timeoutMs: 5_000 });
  * ```
  */
-export async function receive(socket: Socket, options: ReceiveOptions = {}): Promise<Msg & { readonly body: Buffer }> {
+export async function receive(
+  socket: Socket,
+  options: ReceiveOptions = {},
+  ...surplus: never[]
+): Promise<Msg & { readonly body: Buffer }> {
+  checkNoSurplus(surplus);
   if (!(socket instanceof Socket) || socket.readableEncoding !== null) {
     throw invalidArgument("socket", socket, "a Socket of node:net on which setEncoding was not called");
   }

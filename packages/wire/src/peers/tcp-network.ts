@@ -1,5 +1,5 @@
 import { DisterError, isDisterError, type ReplicaNetwork } from "@dister/types";
-import { accepts } from "@dister/types/internal/arguments";
+import { accepts, checkNoSurplus } from "@dister/types/internal/arguments";
 import { NETWORK_CHECKS, type TcpPeersOptions } from "./peers-config.ts";
 import { TcpPeers } from "./tcp-peers.ts";
 
@@ -19,7 +19,8 @@ const checkOptions = accepts.fields<TcpNetworkOptions>(NETWORK_CHECKS);
  * const replica = await startReplica({ address, storage, stateMachine, network: tcpNetwork({ secret: process.env.SECRET }) });
  * ```
  */
-export function tcpNetwork(options: TcpNetworkOptions = {}): ReplicaNetwork {
+export function tcpNetwork(options: TcpNetworkOptions = {}, ...surplus: never[]): ReplicaNetwork {
+  checkNoSurplus(surplus);
   checkOptions("options", options);
   return {
     async listen({ self, onInfo, logger }) {

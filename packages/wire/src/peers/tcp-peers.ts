@@ -22,6 +22,7 @@ import {
   checkFunction,
   checkHexId,
   checkMethods,
+  checkNoSurplus,
   checkNumber,
   checkObject,
   checkPort,
@@ -112,7 +113,8 @@ export class TcpPeers implements Transport, PeerRpc {
    * peers.serve("echo", (from, body) => body);
    * ```
    */
-  static async listen(options: TcpPeersOptions): Promise<TcpPeers> {
+  static async listen(options: TcpPeersOptions, ...surplus: never[]): Promise<TcpPeers> {
+    checkNoSurplus(surplus);
     const settings = settingsOf(options);
     const peers = new TcpPeers(settings);
     await peers.#listen(settings);

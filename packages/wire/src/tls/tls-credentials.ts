@@ -2,7 +2,7 @@ import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { DisterError } from "@dister/types";
 import { groupUri } from "@dister/types/internal";
-import { accepts, checkBoolean, checkNumber, checkString } from "@dister/types/internal/arguments";
+import { accepts, checkBoolean, checkNoSurplus, checkNumber, checkString } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
 import { type ChainEnd, chainEndOf } from "./chain.ts";
 import { groupProblem, isClientCertificate } from "./peer-certificate.ts";
@@ -63,7 +63,8 @@ export class TlsCredentials {
    * Verifies that key, certificate, and CA match each other, the group, and the time.
    * @throws DisterError `DISTER_ERR_CONFIG` that names `Tls.cert`, `Tls.key` or `Tls.ca`; `DISTER_ERR_INVALID` for a wrong type.
    */
-  static of(pem: TlsPem, options: TlsUse): TlsCredentials {
+  static of(pem: TlsPem, options: TlsUse, ...surplus: never[]): TlsCredentials {
+    checkNoSurplus(surplus);
     checkPem("pem", pem);
     checkUse("options", options);
     const { group, wallMs = systemClock.wallMs(), client = false } = options;

@@ -23,18 +23,18 @@ const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const REPORTS = globSync("tools/docs/test/api-reports/*.api.md", { cwd: ROOT });
 
 /** How to give options to a factory, one of these options, and the package whose README lists all of them. */
-type Factory = [call: (options: never) => unknown, option: string, listedBy?: string];
+type Factory = [call: (options: never, ...surplus: never[]) => unknown, option: string, listedBy?: string];
 
 const IDENTITY = IdentityFile.open({ fileSystem: new MemoryFileSystem(), directory: "/data", group: "g" });
 const PEM = { cert: "", key: "", ca: "" };
 
 const FACTORIES: Record<string, Factory> = {
-  createBalancer: [(options) => createBalancer([], options), "policy", "balance"],
+  createBalancer: [(...rest) => createBalancer([], ...rest), "policy", "balance"],
   connect: [connect, "timeoutMs", "client"],
   createNode: [createNode, "logger"],
   loadConfig: [loadConfig, "flags"],
-  CheckScheduler: [(options) => new health.CheckScheduler(options), "prober", "health"],
-  RiseFall: [(options) => new health.RiseFall(options), "initial", "health"],
+  CheckScheduler: [(...rest) => new health.CheckScheduler(...rest), "prober", "health"],
+  RiseFall: [(...rest) => new health.RiseFall(...rest), "initial", "health"],
   sharedLookup: [health.sharedLookup, "lookup", "health"],
   customProbe: [health.customProbe, "script", "health"],
   grpcProbe: [health.grpcProbe, "service", "health"],
@@ -44,26 +44,26 @@ const FACTORIES: Record<string, Factory> = {
   redisProbe: [health.redisProbe, "pass", "health"],
   tcpProbe: [health.tcpProbe, "timeoutMs", "health"],
   openLog: [openLog, "directory", "log"],
-  diskStorage: [(options) => diskStorage("unused", options), "cacheBytes", "log"],
-  NodeFileSystem: [(options) => new NodeFileSystem(options), "lock", "log"],
+  diskStorage: [(...rest) => diskStorage("unused", ...rest), "cacheBytes", "log"],
+  NodeFileSystem: [(...rest) => new NodeFileSystem(...rest), "lock", "log"],
   startReplica: [startReplica, "stateMachine", "raft"],
-  MemberNode: [(options) => new MemberNode(options), "store", "server"],
-  ClientNode: [(options) => new ClientNode(options), "cacheBytes", "server"],
-  Self: [(options) => new Self(options), "identity", "server"],
-  "IdentityFile.open": [(options) => IdentityFile.open(options), "directory", "server"],
+  MemberNode: [(...rest) => new MemberNode(...rest), "store", "server"],
+  ClientNode: [(...rest) => new ClientNode(...rest), "cacheBytes", "server"],
+  Self: [(...rest) => new Self(...rest), "identity", "server"],
+  "IdentityFile.open": [(...rest) => IdentityFile.open(...rest), "directory", "server"],
   openStore: [openStore, "path", "store"],
   encodeCommand: [encodeCommand, "requestId", "store"],
-  MemoryNetwork: [(options) => new MemoryNetwork(options), "dropRate", "testing"],
+  MemoryNetwork: [(...rest) => new MemoryNetwork(...rest), "dropRate", "testing"],
   fileSystemConformance: [suites.fileSystemConformance, "create", "testing"],
   logStoreConformance: [suites.logStoreConformance, "restart", "testing"],
   peerRpcConformance: [suites.peerRpcConformance, "create", "testing"],
   transportConformance: [suites.transportConformance, "create", "testing"],
-  "TcpPeers.listen": [(options) => TcpPeers.listen(options), "ports", "wire"],
+  "TcpPeers.listen": [(...rest) => TcpPeers.listen(...rest), "ports", "wire"],
   tcpNetwork: [tcpNetwork, "secret", "wire"],
-  FrameDecoder: [(options) => new FrameDecoder(options), "bodyBytesMax", "wire"],
-  "TlsCredentials.of": [(options) => TlsCredentials.of(PEM, options), "group", "wire"],
-  send: [(options) => send(new Socket(), { head: 1 } as never, options), "compress", "wire"],
-  receive: [(options) => receive(new Socket(), options), "timeoutMs", "wire"],
+  FrameDecoder: [(...rest) => new FrameDecoder(...rest), "bodyBytesMax", "wire"],
+  "TlsCredentials.of": [(...rest) => TlsCredentials.of(PEM, ...rest), "group", "wire"],
+  send: [(...rest) => send(new Socket(), { head: 1 } as never, ...rest), "compress", "wire"],
+  receive: [(...rest) => receive(new Socket(), ...rest), "timeoutMs", "wire"],
 };
 
 /** The options that only dister itself sets, by package. A README need not list them. */
@@ -98,6 +98,16 @@ test.each(Object.entries(FACTORIES))("%s refuses a misspelled option, and names 
 test.each(Object.entries(FACTORIES))("%s refuses a text or null in place of its options", async (_, [call]) => {
   for (const wrong of ["data", null])
     await expect(async () => call(wrong as never)).rejects.toMatchObject({ code: "DISTER_ERR_INVALID" });
+});
+
+const TAKING_OPTIONS = Object.entries(FACTORIES).map(([name, [call]]) => [name, call] as const);
+
+test.each<readonly [string, Factory[0]]>([
+  ...TAKING_OPTIONS,
+  ["startTestNode", startTestNode],
+  ["startTestCluster", (...rest) => startTestCluster(1, ...rest)],
+])("%s refuses an argument after its options", async (_, call) => {
+  await expect(async () => call({} as never, { clock: {} } as never)).rejects.toThrow("Put all options into one");
 });
 
 test.each<[string, () => unknown, string]>([

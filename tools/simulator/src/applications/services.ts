@@ -101,7 +101,7 @@ export class Services implements Workload {
         then: [{ op: "put", key: `lease/${port}`, value: "" }],
         ttlMs: random.pick([2_000, 8_000]),
       });
-      return client.services.register({ name: SERVICE, instances: [{ ...instance, lease }] });
+      return client.services.register({ name: SERVICE, instances: [{ ...instance, lease: lease! }] });
     };
     await application.await("a registration", "time-limits", add());
   }

@@ -13,7 +13,13 @@ import {
   type StateReader,
 } from "@dister/types";
 import { drawHexId } from "@dister/types/internal";
-import { CONTRACT_CHECKS, checkFunction, checkMethods, withDefaults } from "@dister/types/internal/arguments";
+import {
+  CONTRACT_CHECKS,
+  checkFunction,
+  checkMethods,
+  checkNoSurplus,
+  withDefaults,
+} from "@dister/types/internal/arguments";
 import { checkBoundPorts, completeSelfOptions, type SelfDetails } from "./self-arguments.ts";
 
 /** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */
@@ -28,7 +34,8 @@ export class Self {
    * Only `identity` is required. By default, the node is a server with the name of its host.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(options: { identity: IdentityFile } & Optional<SelfDetails>) {
+  constructor(options: { identity: IdentityFile } & Optional<SelfDetails>, ...surplus: never[]) {
+    checkNoSurplus(surplus);
     const { name, ip, role, version, ports, stateVersion, rng } = completeSelfOptions(options);
     this.#identity = options.identity;
     this.#fixed = { name, ip, role, version, stateVersion, boot: drawHexId(rng) };

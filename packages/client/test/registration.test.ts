@@ -180,7 +180,7 @@ describe("the start of a registration", () => {
 
   test("a process of dister run gets the instance of its supervisor, and can neither drain nor remove it", async () => {
     const instance = { id: "a", host: "10.0.0.1", port: 8080 };
-    const { register, publish, writes, endedLeases } = scenario({
+    const { register, publish, writes, endedLeases, errors } = scenario({
       supervision: () => ({ service: "web", ...instance }),
     });
     const registration = await register();
@@ -188,9 +188,30 @@ describe("the start of a registration", () => {
     await publish({ id: "other", lease: 6, inUse: true });
     await publish({ id: "a", lease: 7, inUse: true });
     expect([registration.instance, await lease]).toEqual([instance, 7]);
-    await registration.drain();
+    await expect(registration.drain()).rejects.toThrow("drain() cannot stop the requests");
     await registration.leave();
+    expect(String(errors)).toContain("leave() cannot stop the requests");
     expect([registration.state, writes(), endedLeases()]).toEqual(["registered", [], []]);
+  });
+
+  const supervised = () => scenario({ supervision: () => ({ service: "web", id: "a", host: "10.0.0.1", port: 8080 }) });
+
+  test("a process of dister run can drain and leave after its stop signal, which follows a drain", async () => {
+    const { register, machine, errors } = supervised();
+    const registration = await register();
+    for (const steps of machine.stopSteps) await steps.drain();
+    expect(await registration.drain()).toMatchObject({ pending: [] });
+    await registration.leave();
+    expect([registration.state, errors]).toEqual(["draining", []]);
+  });
+
+  test("a process of dister run cannot set what decides which requests it gets", async () => {
+    const { register } = supervised();
+    for (const options of [{ tags: ["a"] }, { weight: 0 }, { meta: { zone: "a" } }])
+      await expect(register(options)).rejects.toThrow(`cannot set the ${Object.keys(options)[0]}`);
+    const registration = await register();
+    expect(() => registration.setWeight(0)).toThrow("--weight");
+    expect(() => registration.setMeta({})).toThrow("--tag");
   });
 });
 

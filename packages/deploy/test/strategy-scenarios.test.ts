@@ -103,8 +103,37 @@ describe("recreate", () => {
     expect(site.runs).toBe("v1 | v1");
   });
 
-  test("lets a local rollback start the old code without the cluster", async () => {
+  test("refuses a local rollback while the release command may be running", async () => {
     const { site } = await migrating();
+    site.cluster.isDown = true;
+    for (const machine of site.machines) expect(() => machine.rollBackLocally()).toThrow("may still be migrating");
+    await site.pass(5);
+    expect(site.runs).toBe(" | ");
+  });
+
+  async function afterFailedCommand(): Promise<Site> {
+    const site = await Site.running(2, RECREATE);
+    site.script("v2", { taskFails: true });
+    await expect(site.deploy({ release: "v2", settings: MIGRATING })).rejects.toThrow("the release command exited");
+    await site.pass(2);
+    return site;
+  }
+
+  test("refuses to scale after a failed release command, except to no process", async () => {
+    const site = await afterFailedCommand();
+    await expect(site.finish(scale(site.client, "shop", { web: 2 }, site.parts))).rejects.toThrow("does not start v2");
+    const { following } = await site.finish(scale(site.client, "shop", { web: 0 }, site.parts));
+    expect(following).toMatchObject({ behind: [], waiting: [] });
+  });
+
+  test("reports a scale during the release command only when the processes run", async () => {
+    const { site } = await migrating();
+    const { following } = await site.finish(scale(site.client, "shop", { web: 2 }, site.parts));
+    expect([following!.behind, site.runs]).toEqual([[], "v2 v2 | v2 v2"]);
+  });
+
+  test("lets a local rollback start the old code without the cluster, once the release command has ended", async () => {
+    const site = await afterFailedCommand();
     site.cluster.isDown = true;
     site.machines[0]!.rollBackLocally();
     await site.pass(5);

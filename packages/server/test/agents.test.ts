@@ -249,6 +249,28 @@ it("a drain is refused while two running members on different machines have its 
   expect((await drain()).status).toBe(200);
 });
 
+it("an instance cannot be resumed while its machine or its process drains it", async () => {
+  cluster = new MemoryCluster();
+  const [server] = await cluster.bootstrap(1);
+  const put = (path: string, body: object) => request(server!, "PUT", `/api/v1/${path}`, body);
+  const setMode = (body: object) => put("services/web/instances/a/mode", body);
+  const { id: lease } = (await request<{ id: number }>(server!, "POST", "/api/v1/leases", { ttlMs: 600_000 })).body;
+  await put("services/web/instances/a", { host: "127.0.0.1", machine: "node1", checks: [], lease });
+  const refusal = (text: string) => ({ status: 409, body: { detail: expect.stringContaining(text) } });
+
+  await put("machines/node1/mode", { mode: "draining" });
+  expect(await setMode({ mode: "active" })).toMatchObject(refusal("dister node resume node1"));
+  await setMode({ mode: "maintenance" });
+  expect(await setMode({ mode: "active" })).toMatchObject(refusal("dister node resume node1"));
+  await put("machines/node1/mode", { mode: "active" });
+
+  await setMode({ mode: "draining", lease });
+  expect(await setMode({ mode: "active" })).toMatchObject(refusal("its own process"));
+  await setMode({ mode: "active", lease });
+  expect(await setMode({ mode: "active" })).toMatchObject({ status: 200 });
+  expect(cluster.state.instance("web", "a")?.mode).toBe("active");
+});
+
 it("a drain follows the data of a client node to another name and address, but not to other clones of its image", async () => {
   let host = 10;
   cluster = new MemoryCluster({ ipOf: (number) => (number === 9 ? `10.0.0.${host}` : "127.0.0.1") });

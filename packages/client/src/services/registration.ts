@@ -85,11 +85,12 @@ export interface Registration extends AsyncDisposable {
    * Takes the instance out of use for good, and waits until the callers have ended their requests to it. After an error, the
    * drain is repeated in the background.
    * @returns the nodes and callers that have acknowledged it, and those that have not.
+   * @throws DisterError `DISTER_ERR_INVALID` under `dister run`, unless the process has got SIGTERM or SIGINT.
    */
   drain(options?: DrainLimits & CallOptions): Promise<Propagation>;
-  /** Replaces the `meta` of the instance, in the background. */
+  /** Replaces the `meta` of the instance, in the background. Under `dister run`, it throws. */
   setMeta(meta: Readonly<Record<string, string>>): void;
-  /** Replaces the `weight` of the instance, in the background. */
+  /** Replaces the `weight` of the instance, in the background. Under `dister run`, it throws. */
   setWeight(weight: number): void;
   /**
    * Waits until the cluster has stored the instance with its latest `meta` and `weight`. Returns the id of the instance's lease, so that keys

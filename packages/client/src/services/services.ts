@@ -97,7 +97,8 @@ export interface ServicesClient {
   /**
    * Sets the mode of an instance, for example to `draining`. Unless the change has a `lease`, an instance keeps that
    * mode when it is registered again.
-   * @throws DisterError `DISTER_ERR_INSTANCE_NOT_FOUND`.
+   * @throws DisterError `DISTER_ERR_INSTANCE_NOT_FOUND`; `DISTER_ERR_CONFLICT` for `active` without a `lease`, while the machine or
+   * the process of the instance drains it.
    */
   setMode(change: InstanceModeChange, options?: ModeOptions): Promise<ModeResult>;
   /**

@@ -1,7 +1,8 @@
 import { deployKeys } from "@dister/model/deploys";
+import { conflict } from "@dister/types/internal";
 import { checkInteger } from "@dister/types/internal/arguments";
 import { type Application, type DeployClient, readApplication } from "../records/application.ts";
-import { assertAgreement, namesText } from "../records/problems.ts";
+import { assertAgreement, jobProblems, namesText } from "../records/problems.ts";
 import { type Counts, NO_VERSION } from "../records/version.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { Context, notFound, type OperationOptions, refused } from "../rollout/operation.ts";
@@ -21,7 +22,8 @@ export interface ScaleResult {
  * Sets how many processes of some types run on each machine, without replacing a process. A count outlasts deploys and rollbacks.
  * @param changes - the counts by process type, from 0 to 256. `undefined` returns a type to the count in its settings.
  * @throws DisterError `DISTER_ERR_INVALID` for an unknown type, or several processes of a type with a fixed port;
- * `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DRIFTED` while a machine has drifted; and the errors of the client.
+ * `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DRIFTED` while a machine has drifted; `DISTER_ERR_CONFLICT` while a failed release
+ * command lets no process start; and the errors of the client.
  */
 export async function scale(
   client: DeployClient,
@@ -35,6 +37,9 @@ export async function scale(
     const application = await readApplication(client, service, { signal: options.signal });
     assertAgreement(application);
     checkTypes(application, changes);
+    const [problem] = application.isHeld ? jobProblems(application) : [];
+    if (problem !== undefined && Object.values(changes).some((count) => count !== 0))
+      throw conflict("releaseCommandDone", `${problem.title}. ${problem.advice}`);
     const entries = Object.entries({ ...application.counts, ...changes });
     const counts = Object.fromEntries(entries.filter(([, count]) => count !== undefined)) as Counts;
     const concerned = application.instances.filter(({ type }) => Object.hasOwn(changes, type));

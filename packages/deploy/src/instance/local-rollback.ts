@@ -2,8 +2,9 @@
 
 import { randomUUID } from "node:crypto";
 import { WEB } from "@dister/model/deploys";
-import { durationText } from "@dister/model/text";
+import { commandLine, durationText } from "@dister/model/text";
 import { DisterError } from "@dister/types";
+import { conflict } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { systemClock } from "@dister/types/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
@@ -15,6 +16,7 @@ import {
   NO_VERSION,
   rollbackTo,
   type Version,
+  versionText,
 } from "../records/version.ts";
 import type { Following } from "../rollout/convergence.ts";
 import { notFound, type OperationOptions, refused } from "../rollout/operation.ts";
@@ -41,11 +43,11 @@ const POLL_MS = 100;
 /**
  * Decides where a machine goes back to, by the same rules as a rollback in the cluster.
  * @param stamp - the id of the order, and who gives it.
- * @throws DisterError `DISTER_ERR_NO_ROLLBACK_TARGET` if the machine has saved no such version.
+ * @throws DisterError `DISTER_ERR_NO_ROLLBACK_TARGET` if the machine has saved no such version; `DISTER_ERR_CONFLICT` during a migration.
  */
 export function planLocalRollback(
   service: string,
-  { head, worked, attempt }: LocalState,
+  { head, worked, attempt, isMigrating }: LocalState,
   destination: Destination,
   { id, ...stamp }: Pick<Version, "author" | "at" | "message"> & { readonly id: string },
 ): { plan: RollbackPlan; order: Order } {
@@ -60,6 +62,10 @@ export function planLocalRollback(
   const before = head.current;
   if (restored === undefined)
     return { plan: { service, before, further: furtherBack(way) }, order: { id, version: before } };
+  if (isMigrating) {
+    const reason = `the release command of ${versionText(before)} may still be migrating the data. When the cluster answers, run "${commandLine("rollback", service)}", which waits for that command`;
+    throw conflict("releaseCommandDone", reason);
+  }
   const version = rollbackTo(restored, { ...stamp, number: restored.number });
   return { plan: { service, before, version, changes: changesBetween(before, version) }, order: { id, version } };
 }
@@ -68,7 +74,7 @@ export function planLocalRollback(
  * Returns all process types of an application on this machine to a saved version, and waits until they run it. The machine then
  * has drifted from the cluster, until `reconcile` decides. Call it as the user of the service, and never as root in its place.
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the directories have no state of the application; `DISTER_ERR_NO_ROLLBACK_TARGET` if
- * there is no such version; `DISTER_ERR_DISK`.
+ * there is no such version; `DISTER_ERR_CONFLICT` during a migration; `DISTER_ERR_DISK`.
  */
 export async function rollbackLocally(service: string, options: LocalRollbackOptions): Promise<RollbackResult> {
   const { directories, author = "a program", message } = options;

@@ -21,6 +21,8 @@ export interface LocalState {
   readonly head?: Head | undefined;
   /** True from the head of another generation on, until all old code has stopped and the release command has succeeded. */
   readonly isPaused?: true | undefined;
+  /** True during that pause, as long as the release command is not known to have ended. */
+  readonly isMigrating?: true | undefined;
   readonly counts: Counts;
   /** The last few versions that have worked here, newest first. */
   readonly worked: readonly WorkedVersion[];
@@ -59,6 +61,7 @@ const WORKED_MAX = 5;
 export const LOCAL_STATE = object<LocalState>({
   head: optional(HEAD),
   isPaused: optional(oneOf(true)),
+  isMigrating: optional(oneOf(true)),
   counts: COUNTS,
   worked: list(object<WorkedVersion>({ version: VERSION, cwd: text, directory: optional(text) }), WORKED_MAX),
   attempt: optional(object({ runId: text, number: integer() })),
@@ -105,7 +108,9 @@ export function afterFollowing(localState: LocalState, now: DeployState): LocalS
     trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
   const attempt = seen || (hasMovedOn ? undefined : localState.attempt);
   const rolledBack = hasMovedOn ? undefined : localState.rolledBack;
-  return { head, isPaused: isPaused || undefined, counts, worked, attempt, rolledBack };
+  const status = now.jobRecord?.status;
+  const isMigrating = (isPaused && (status === "running" || (now.isHeld && status === "pending"))) || undefined;
+  return { head, isPaused: isPaused || undefined, isMigrating, counts, worked, attempt, rolledBack };
 }
 
 /** Returns the local state after a version has proved to work. */
@@ -132,5 +137,5 @@ export function afterOrder(localState: LocalState, { id, version }: Order): Loca
     isRolledBack: true,
     purgedBelow: head.purgedBelow,
   };
-  return { ...localState, head: own, isPaused: undefined, attempt: undefined, rolledBack };
+  return { ...localState, head: own, isPaused: undefined, isMigrating: undefined, attempt: undefined, rolledBack };
 }

@@ -322,7 +322,7 @@ export class Reconciler {
     if (!this.#isFresh && relationTo(localState, now) === "follow") {
       const next = afterFollowing(localState, now);
       const isPauseOver = this.#stoppedAt === now.headIndex && !now.isHeld;
-      this.#remember(isPauseOver ? { ...next, isPaused: undefined } : next);
+      this.#remember(isPauseOver ? { ...next, isPaused: undefined, isMigrating: undefined } : next);
     }
     if (this.#mayOldCodeRun && !this.#isAwaitingStop) void this.#awaitStop();
     this.#options.onChange();

@@ -95,7 +95,8 @@ function standingOf(instance: RunningInstance, application: Application, goal: G
   }
   const obstacle =
     runId === undefined
-      ? scaleObstacle(report, scaledCount(counts, type))
+      ? (scaleObstacle(report, scaledCount(counts, type)) ??
+        (report.scale === 0 ? undefined : pauseObstacle(report, application)))
       : versionObstacle(instance, application, runId);
   if (obstacle !== undefined) return obstacle;
   if (!isAtGoal(report, goal) || report.scale !== scaledCount(counts, type)) return "waiting";
@@ -111,11 +112,15 @@ function scaleObstacle({ overrides, count }: InstanceReport, wanted: number | un
 }
 
 function versionObstacle({ report }: RunningInstance, application: Application, runId: string): Standing | undefined {
-  const { head, isHeld } = application;
+  const { head } = application;
   if ((head?.current ?? NO_VERSION).runId !== runId) return { reason: "has been given a later version" };
   const refusal = problemText(report, "drift") ?? problemText(report, "outdated");
-  if (refusal !== undefined) return { reason: refusal };
-  if (!isHeld) {
+  return refusal === undefined ? pauseObstacle(report, application) : { reason: refusal };
+}
+
+/** Returns what keeps an instance from starting any process: a release command, or old code that has not stopped yet. */
+function pauseObstacle(report: InstanceReport | undefined, application: Application): Standing | undefined {
+  if (!application.isHeld) {
     if (!report?.isPaused) return undefined;
     const job = releaseJobOf(application);
     return job?.status === "running" ? { reason: `starts later, because ${jobText(job)}` } : "waiting";

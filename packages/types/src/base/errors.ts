@@ -191,6 +191,8 @@ export const CONFLICT_CONDITIONS = [
   "currentVersion",
   "notRolledBack",
   "notBaking",
+  "notDrained",
+  "releaseCommandDone",
 ] as const;
 export type ConflictCondition = (typeof CONFLICT_CONDITIONS)[number];
 

@@ -377,7 +377,8 @@ export class Deployments implements Workload {
       }
       if (this.#random.chance(0.5)) this.#cutOff(chosen);
     } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_NO_ROLLBACK_TARGET")) throw error;
+      if (isDisterError(error, "DISTER_ERR_CONFLICT")) world.count("local rollbacks refused during a migration");
+      else if (!isDisterError(error, "DISTER_ERR_NO_ROLLBACK_TARGET")) throw error;
     }
   }
 

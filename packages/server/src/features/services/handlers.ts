@@ -6,10 +6,13 @@ import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
 import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
 import { serviceReadHandlers } from "./read-handlers.ts";
+import { assertResumable } from "./resume.ts";
 
 interface ServiceParts extends BalanceParts {
   readonly state: StateReader;
   readonly writes: Writes;
+  /** Resolves when `state` contains every acknowledged write. */
+  readonly catchUp: () => Promise<void> | undefined;
   readonly watches: Pick<MemberWatches, "beforeRead">;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
 }
@@ -39,6 +42,10 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
         call,
       ),
     "instance.setMode": async ({ query, body }, call) => {
+      if (body.mode === "active" && body.lease === undefined) {
+        await parts.catchUp();
+        for (const id of query.id) assertResumable(parts.state, query.name, id);
+      }
       const changes = query.id.map((id) => ({ service: query.name, id, ...body }));
       const written = await writes.writeAndReply({ type: "instanceMode", changes }, call);
       return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWaitMs });

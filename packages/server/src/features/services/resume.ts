@@ -1,0 +1,23 @@
+import { machineKeyOf, machineKeys } from "@dister/model/services";
+import { commandLine } from "@dister/model/text";
+import type { StateReader } from "@dister/types";
+import { conflict } from "@dister/types/internal";
+
+/**
+ * Refuses to end an operator's drain of an instance that would stay out of use for another drain. A missing instance is left to
+ * the state machine.
+ * @throws DisterError `DISTER_ERR_CONFLICT`.
+ */
+export function assertResumable(state: Pick<StateReader, "instance" | "machines">, service: string, id: string): void {
+  const instance = state.instance(service, id);
+  if (instance === undefined) return;
+  const stays = `${id} of ${service} would get no requests, because`;
+  const key = machineKeyOf(instance);
+  const machine = state.machines().find((one) => one.mode !== "active" && machineKeys(one).includes(key));
+  if (machine !== undefined) {
+    const advice = `Run "${commandLine("node resume", machine.name)}" first`;
+    throw conflict("notDrained", `${stays} its machine is drained. ${advice}`, { machine: machine.name });
+  }
+  if (instance.lease !== undefined && instance.operatorMode !== undefined)
+    throw conflict("notDrained", `${stays} its own process has drained it. That drain ends with the process`);
+}

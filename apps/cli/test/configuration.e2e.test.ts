@@ -228,3 +228,23 @@ test("lock release takes a lock only from the holder with the given token", asyn
   // Log ids are this long after a restore.
   expect(await release("--if-token", "630720240510000")).toBe(8);
 });
+
+describe.each([
+  ["kv import", () => ["import", directoryWith({ pass: "new-hunter" }), "--prefix", "db/", "--dry-run"]],
+  ["kv edit", () => ["edit", "db/pass", "--yes", "--file", join(directoryWith({ pass: "new-hunter" }), "pass")]],
+  ["kv diff", () => ["diff", "db/pass"]],
+])("%s", (_, words) => {
+  test.each([
+    { where: "in a script", isTTY: false, flags: [], shows: false },
+    { where: "in a script with --json", isTTY: false, flags: ["--json"], shows: false },
+    { where: "at the terminal of a CI job", isTTY: true, CI: "true", flags: [], shows: false },
+    { where: "at a terminal", isTTY: true, flags: [], shows: true },
+    { where: "with --show-values", isTTY: false, flags: ["--show-values"], shows: true },
+  ])("shows a password $where: $shows", async ({ isTTY, CI, flags, shows }) => {
+    for (const value of ["old-hunter", "current-hunter"]) await client.kv.set("db/pass", value);
+    const output = new Capture({ ...io.env, CI });
+    for (const stream of [output.stdout, output.stderr]) Object.assign(stream, { isTTY });
+    await run(["kv", ...words(), ...flags], output);
+    expect((output.out + output.err).includes("hunter")).toBe(shows);
+  });
+});

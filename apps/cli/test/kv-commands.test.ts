@@ -271,7 +271,8 @@ describe("earlier values", () => {
 5      -                     ann     a\nb     one\n
 `);
     io.out = "";
-    expect(await dister("kv", "diff", "a")).toBe(0);
+    expect([await dister("kv", "diff", "a"), io.out]).toEqual([2, ""]);
+    expect(await dister("kv", "diff", "a", "--show-values")).toBe(0);
     expect(io.out).toContain("--- a\n+++ a\n@@ -1,2 +1,2 @@\n one\n-two\n+2\n");
     expect(await dister("kv", "rollback", "a", "5")).toBe(0);
     expect(sent().at(-1)).toEqual([

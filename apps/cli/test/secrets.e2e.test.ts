@@ -233,3 +233,10 @@ test.each([
   expect(text).not.toMatch(/second-password|QQQQ/);
   expect((await currentOf("care"))?.number).toBe(1);
 });
+
+test("an import in a script seals what looks like a password, if the service has a key pair", async () => {
+  const { succeed } = await withPassword("script");
+  const { text } = await succeed(["env", "import", "script"], `API_TOKEN=${SECOND}\nCOLOR=blue`);
+  const { API_TOKEN = "", COLOR } = await stored("script");
+  expect([isSealed(API_TOKEN), COLOR, text]).toEqual([true, "blue", expect.stringContaining("Sealing that")]);
+});

@@ -1,5 +1,4 @@
 import type { Value } from "@dister/client";
-import { changedNameLines, isEnvironment } from "@dister/model/environment";
 import { countText } from "@dister/model/text";
 import { structuredPatch } from "diff";
 import { painted } from "../terminal/colors.ts";
@@ -25,21 +24,25 @@ export function differenceText(key: string, before: Value | undefined, after: Va
 }
 
 /**
- * Like {@link differenceText}, but if the key contains environment variables, lists only the names of the changed variables,
- * unless the user asks for the values.
+ * Whether a difference may show its values, any of which can be a password. A job of CI keeps its output, even if that is a
+ * terminal.
  */
-export function shownDifference(
-  { key, showValues }: ShowFlag & { readonly key: string },
-  before: Value | undefined,
-  after: Value | undefined,
-): string {
-  const isHidden = !showValues && !isSameValue(before, after) && isEnvironment(key, before, after);
-  return isHidden ? changedNameLines(key, before, after).map(printable).join("\n") : differenceText(key, before, after);
+export function showsValues({ showValues }: ShowFlag, output: TextOutput, env: Io["env"]): boolean {
+  return showValues === true || (output.isTTY === true && !env["CI"]);
 }
 
-/** Colors the result of {@link differenceText} for a terminal. */
-export function coloredDifference(text: string, output: TextOutput, env: Io["env"]): string {
-  return text.replace(/^[-+@].*/gm, (line) => painted(COLORS[line[0] as keyof typeof COLORS], line, output, env));
+/** Returns {@link differenceText} as it is printed to an output: in color, or without the values unless {@link showsValues}. */
+export function shownDifference(
+  options: ShowFlag & { readonly key: string },
+  [before, after]: readonly [Value | undefined, Value | undefined],
+  output: TextOutput,
+  env: Io["env"],
+): string {
+  if (isSameValue(before, after)) return "";
+  if (!showsValues(options, output, env)) return "(add --show-values to see the difference)";
+  return differenceText(options.key, before, after).replace(/^[-+@].*/gm, (line) =>
+    painted(COLORS[line[0] as keyof typeof COLORS], line, output, env),
+  );
 }
 
 /** Returns true if two values have the same bytes. Text is compared as UTF-8, as a transaction compares it. */

@@ -16,7 +16,7 @@ import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { coloredDifference, isSameValue, shownDifference } from "./difference.ts";
+import { isSameValue, shownDifference } from "./difference.ts";
 import type { ShowFlag } from "./hidden.ts";
 import { readValue } from "./value.ts";
 
@@ -99,7 +99,7 @@ async function runEditor(path: string, io: Io): Promise<void> {
 }
 
 async function review({ before, value }: Edit, { key, file, yes, showValues }: EditOptions, io: Io): Promise<void> {
-  showDifference(shownDifference({ key, showValues }, before?.value, value), io);
+  showDifference({ key, showValues }, [before?.value, value], io);
   if (yes) return;
   const problem = before !== undefined && jsonProblem(before.value) === undefined ? jsonProblem(value) : undefined;
   if (problem !== undefined) {
@@ -125,13 +125,17 @@ async function save(
     const other = await client.kv.record(key);
     const note = other?.message === undefined ? "" : ` (${printable(other.message)})`;
     io.stderr.write(`\nMeanwhile, ${printable(other?.author ?? "someone")} has changed the key${note}:\n`);
-    showDifference(shownDifference({ key, showValues }, before?.value, other?.value), io);
+    showDifference({ key, showValues }, [before?.value, other?.value], io);
     throw conflictError("ifModifyIndex", "the key was changed while you were editing it, no changes made");
   }
 }
 
-function showDifference(text: string, { stderr, env }: Io): void {
-  stderr.write(`${coloredDifference(text, stderr, env) || "(the same value)"}\n`);
+function showDifference(
+  options: ShowFlag & { readonly key: string },
+  values: readonly [Value | undefined, Value | undefined],
+  { stderr, env }: Io,
+): void {
+  stderr.write(`${shownDifference(options, values, stderr, env) || "(the same value)"}\n`);
 }
 
 function jsonProblem(value: Value): string | undefined {

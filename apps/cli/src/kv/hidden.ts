@@ -4,7 +4,10 @@ import type { KvRecord } from "@dister/client";
 import { hiddenLines, isEnvironment } from "@dister/model/environment";
 import { encoded } from "./value.ts";
 
-export const SHOW_VALUES = ["--show-values", "Also print the values of variables, which may be passwords"] as const;
+export const SHOW_VALUES = [
+  "--show-values",
+  "Also print the values that are hidden because they may be passwords",
+] as const;
 
 export interface ShowFlag {
   readonly showValues?: boolean | undefined;

@@ -1,12 +1,14 @@
 import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
 import { DisterError } from "@dister/types";
+import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { formatTable, shortened } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
-import { coloredDifference, shownDifference } from "./difference.ts";
+import { shownDifference, showsValues } from "./difference.ts";
 import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
 import { keyNotFound, setKeeping } from "./kv.ts";
+import { encoded } from "./value.ts";
 
 const SHOWN_CHARACTERS = 60;
 
@@ -56,9 +58,14 @@ export async function showDifference(
 ): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const old = versionAt(versions, key, index);
-  const text = coloredDifference(shownDifference({ key, showValues }, old.value, current?.value), io.stdout, io.env);
-  const shown = (record: KvRecord) => shownRecord(record, { showValues }, [old, current ?? old]);
-  return { data: { from: shown(old), to: current && shown(current) }, text: text || "no difference", isColored: true };
+  if (!showsValues({ showValues }, io.stdout, io.env))
+    throw usageError("the values may be passwords, so kv diff prints them only at a terminal. Add --show-values");
+  const text = shownDifference({ key, showValues }, [old.value, current?.value], io.stdout, io.env);
+  return {
+    data: { from: encoded(old), to: current && encoded(current) },
+    text: text || "no difference",
+    isColored: true,
+  };
 }
 
 /** Writes an earlier value again, with the present lease, unless the key has changed in the meantime. */

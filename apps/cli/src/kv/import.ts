@@ -14,7 +14,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { printable } from "../terminal/table.ts";
-import { coloredDifference, differenceText, isSameValue, shownDifference } from "./difference.ts";
+import { differenceText, isSameValue, shownDifference } from "./difference.ts";
 import type { ShowFlag } from "./hidden.ts";
 import { assertDirectoryPrefix, readDirectory } from "./key-directory.ts";
 import { readLines } from "./key-lines.ts";
@@ -167,8 +167,8 @@ function commonPrefix(prefix: string, key: string): string {
 }
 
 function changeText({ type, key, before, after }: Change, { showValues }: ShowFlag, { stdout, env }: Io): string {
-  const difference = before && after && shownDifference({ key, showValues }, before.value, after.value);
-  return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
+  const difference = before && after && shownDifference({ key, showValues }, [before.value, after.value], stdout, env);
+  return `${type} ${printable(key)}\n${difference ? `${difference}\n` : ""}`;
 }
 
 function writeBatch(client: Client, batch: Batch) {

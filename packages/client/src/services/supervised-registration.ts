@@ -40,7 +40,9 @@ export class SupervisedRegistration implements Registration {
     this.#service = service;
     this.instance = { id, host, ...(port !== null && { port }) };
     core.platform.onStopSignal({
-      drain: async () => void (this.#state = "draining"),
+      drain: async () => {
+        this.#state = "draining";
+      },
       stop: async () => drainOnSignal && isServer(server) && closeServer(core, server, waitMs),
       beforeExit: () => closeCore(core),
     });

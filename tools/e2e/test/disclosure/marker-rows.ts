@@ -135,7 +135,9 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "kv history": [
     "for key in shop/env tmp/env broken/env @deploy/cart/now/trial forms/bytes; do dister kv history $key $FLAG; done",
   ],
-  "kv diff": ["for key in shop/env tmp/env broken/env forms/broken-json; do dister kv diff $key $FLAG; done"],
+  "kv diff": [
+    'for key in shop/env tmp/env broken/env forms/broken-json; do dister kv diff $key $FLAG || test -z "$FLAG"; done',
+  ],
   "kv export": [asks("FORMAT= dister kv export"), "dister kv export keys$N.jsonl"],
   "kv import": [
     `${SCRATCH} echo '{"key":"tmp/env","value":"DB='$PLAIN'"}' | dister kv import $FLAG`,

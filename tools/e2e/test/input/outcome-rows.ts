@@ -61,7 +61,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   "kv purge": call("a", ["kv purge typo", 0, /erased 0/]),
   "kv ls": call("", ["kv ls typo", 0, /empty/]),
   "kv history": call("a", ["kv history typo", 4, /does not exist/]),
-  "kv diff": call("a", ["kv diff typo", 4, /does not exist/]),
+  "kv diff": call("a --show-values", ["kv diff typo", 4, /does not exist/]),
   "kv rollback": call("a", ["kv rollback typo", 4, /does not exist/]),
   "kv export": call(
     "",

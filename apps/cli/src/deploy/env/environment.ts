@@ -97,7 +97,7 @@ async function awaitCurrent(client: Client, service: string, { io }: Session): P
   return head?.current ?? NO_VERSION;
 }
 
-/** Returns the names that the user wants sealed. If it cannot ask, it prints a warning. */
+/** Returns the names to seal. With a key pair, these are all of them, unless a user at a terminal declines. */
 async function offerSealing(
   client: Client,
   { service, file, dryRun }: EnvRequest & { readonly file: string },
@@ -113,9 +113,12 @@ async function offerSealing(
     if (answer === undefined) throw notConfirmed();
     return /^no?$/.test(answer) ? [] : names;
   }
-  const first = hasKey ? "" : `run "dister keypair create ${service}" on a machine of the service, and `;
-  warn(io, `${fact}. To keep that out of the cluster and its backups, ${first}add --secret ${names.join(",")}`);
-  return [];
+  const create = `run "dister keypair create ${service}" on a machine of the service, and import again`;
+  const sequel = hasKey
+    ? `Sealing that, so that only the machines of ${service} can read it`
+    : `To keep that out of the cluster and its backups, ${create}`;
+  warn(io, `${fact}. ${sequel}`);
+  return hasKey ? names : [];
 }
 
 /** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */

@@ -96,7 +96,7 @@ function standingOf(instance: RunningInstance, application: Application, goal: G
   const obstacle =
     runId === undefined
       ? (scaleObstacle(report, scaledCount(counts, type)) ??
-        (report.scale === 0 ? undefined : pauseObstacle(report, application)))
+        (scaledCount(counts, type) === 0 ? undefined : pauseObstacle(report, application)))
       : versionObstacle(instance, application, runId);
   if (obstacle !== undefined) return obstacle;
   if (!isAtGoal(report, goal) || report.scale !== scaledCount(counts, type)) return "waiting";

@@ -9,7 +9,7 @@ import { conflict } from "@dister/types/internal";
  * @throws DisterError `DISTER_ERR_CONFLICT`.
  */
 export function assertResumable(state: Pick<StateReader, "instance" | "machines">, service: string, id: string): void {
-  const instance = state.instance(service, id);
+  const instance = state.instance({ service, id });
   if (instance === undefined) return;
   const stays = `${id} of ${service} would get no requests, because`;
   const key = machineKeyOf(instance);

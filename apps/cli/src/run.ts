@@ -20,6 +20,9 @@ const WATCH_TIMEOUT_MS = 3_000;
 /** The commands that change the machine on which they run. */
 const OF_THIS_MACHINE = ["run", "init", "join", "leave", "up"];
 
+/** The commands that change the node of this machine, whichever node `--api` names. */
+const OF_THIS_NODE = ["init", "join", "leave", "snapshot restore", "recover", "node reset", "token reset"];
+
 /** The commands that print tokens, private keys, variables, or all values. */
 const PRINTING_SECRETS = [
   ...["token bootstrap", "token create", "token reset", "init", "invite"],
@@ -115,6 +118,8 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       program.error(
         "this command acts on the machine on which it runs, so it cannot use --ssh. Log in, and run it there",
       );
+    if (globals().api !== undefined && OF_THIS_NODE.includes(name))
+      program.error("this command changes the node of this machine, so it cannot use --api. Run it where that node is");
     await assertPlatform({ name, options: command.opts(), hosts: () => reach.hosts() });
     const isBackup = name === "snapshot save" && command.args[0] === "-";
     if (PRINTING_SECRETS.includes(name) || isBackup) io.restrictOutput?.();

@@ -97,11 +97,11 @@ test("an agent registers its service files again after a restore", async () => {
 });
 
 test("only the script of a service file gets the environment and shows its output, whose changes are no writes", async () => {
-  const cluster = await DaemonCluster.start(1, ["--ChecksDampingMs=0"], { QUEUE: "mail", DISTER_LOG_LEVEL: "info" });
+  const cluster = await DaemonCluster.start(1, ["--ChecksDampingMs=0"], { QUEUE: "mail", DISTER_LOGLEVEL: "info" });
   onTestFinished(() => cluster.close());
   const directory = join(cluster.directory, "services");
   mkdirSync(directory);
-  const args = ["/bin/sh", "-c", 'echo "$QUEUE$DISTER_LOG_LEVEL is full, says $$"; [ -z "$QUEUE" ] || exit 2'];
+  const args = ["/bin/sh", "-c", 'echo "$QUEUE$DISTER_LOGLEVEL is full, says $$"; [ -z "$QUEUE" ] || exit 2'];
   const checks = [{ type: "custom", script: JSON.stringify(args), result: "exit-code", intervalMs: 200, fall: 1 }];
   writeFileSync(join(directory, "web.json"), JSON.stringify({ name: "web", instances: [{ id: "a", checks }] }));
   await cluster.add({ Role: "client", Agent: { directory }, Checks: { custom: ["/bin/sh"] } });

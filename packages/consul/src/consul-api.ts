@@ -13,6 +13,7 @@ import {
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
 import { Fields, parseJson } from "./base/fields.ts";
 import { decodedPath, pathOf } from "./base/ids.ts";
+import { assertDefaultScope } from "./base/known-fields.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import type { ConsulCall } from "./calls/call.ts";
 import { Catalog } from "./calls/catalog.ts";
@@ -109,7 +110,7 @@ export class ConsulApi implements HttpAdapter {
       const needsToken = request.caller.channel === "tls" || request.caller.channel === "proxy";
       const isOpen = OPEN.test(route) || (LISTS.test(route) && secret === undefined && !needsToken);
       await request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), effectOf(route));
-      this.#assertSupported(query);
+      this.#assertSupported(query, request);
       assertPathName(route, name);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
@@ -176,7 +177,9 @@ export class ConsulApi implements HttpAdapter {
     return undefined;
   }
 
-  #assertSupported(query: URLSearchParams): void {
+  #assertSupported(query: URLSearchParams, { headers }: AdapterRequest): void {
+    for (const name of ["ns", "partition"]) assertDefaultScope(`?${name}`, query.getAll(name));
+    for (const name of ["x-consul-namespace", "x-consul-partition"]) assertDefaultScope(name, headers[name]);
     this.#catalog.assertDatacenter(query.get("dc") ?? query.get("datacenter"));
     const name = UNSUPPORTED.find((one) => query.getAll(one).some(Boolean));
     if (name !== undefined) throw unsupported(`?${name}`);

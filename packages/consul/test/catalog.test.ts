@@ -238,10 +238,7 @@ test("`?passing` omits an instance of the library while a check of its machine f
 });
 
 test("a service file is translated, with a list of what is not", () => {
-  const checks = [
-    { http: "http://localhost:80/health", interval: "1m30s" },
-    { udp: "localhost:53", interval: "1s" },
-  ];
+  const checks = [{ http: "http://localhost:80/health", interval: "1m30s" }];
   const file = {
     service: { name: "web", port: 80, token: "secret", connect: { sidecar_service: {} }, checks },
     check: { name: "alive", service_id: "web", ttl: "5s" },
@@ -256,17 +253,21 @@ test("a service file is translated, with a list of what is not", () => {
       ],
     },
   ]);
-  expect(omitted).toEqual([
-    expect.stringContaining("service.checks.1.udp is not supported"),
-    "datacenter",
-    "service.token",
-    "service.connect",
-  ]);
+  expect(omitted).toEqual(["datacenter", "service.token", "service.connect"]);
   expect(
     servicesOfFile({ ...file, service: { ...file.service, address: "a.invalid" } }).services[0]!.instances[0]!.checks,
   ).toEqual(services[0]!.instances[0]!.checks);
   expect(() => servicesOfFile(file)).toThrow("expected an address, or --address");
-  expect(() => servicesOfFile({ name: "web", check: checks[1] }, "a.invalid")).toThrow("would always pass");
+});
+
+const TTL = { ttl: "5s" };
+test.each([
+  [{ name: "web", checks: [TTL, { udp: "localhost:53", interval: "1s" }] }, "checks.1.udp is not supported"],
+  [{ name: "web", checks: [TTL, { http: "http://localhost/" }] }, "checks.1.Interval"],
+  [{ name: "web", chek: TTL }, "chek is not supported"],
+  [{ service: { name: "web" }, check: { name: "disk", ...TTL } }, "belongs to no service"],
+])("the service file %j is refused, instead of losing a check", (file, error) => {
+  expect(() => servicesOfFile(file, "a.invalid")).toThrow(new RegExp(error, "i"));
 });
 
 test("the registrations of one token do not wait for all earlier ones of another", async () => {

@@ -28,7 +28,7 @@ test("a service is shown in the words of 2018, with a status for each instance",
 test("a service with every kind of instance can be read and written back without a loss", async () => {
   const kinds: Partial<ServiceInstance>[] = [
     { checks: [{ type: "mysql", user: "u", tls: true, ...TIMING }], tags: ["a"], meta: { interval: "1" } },
-    { checks: [{ type: "ttl", ttlMs: 5_000, ...TIMING }], lease: 7, installed: true },
+    { checks: [{ type: "ttl", ttlMs: 5_000, ...TIMING, rise: 1, fall: 2 }], lease: 7, installed: true },
     { checks: [{ type: "http", url: "/up", port: 9 }] },
     { checks: [{ id: "up", type: "tcp" }] },
     { checks: [{ type: "tcp" }, { type: "http", url: "/up", ...TIMING }] },

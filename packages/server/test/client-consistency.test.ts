@@ -145,7 +145,7 @@ it("without a server, a service that is older than a forwarded reply is still se
         host: "127.0.0.1",
         port,
         tags: ["t"],
-        checks: [{ type: "tcp", pass: "secret", fall: 10, intervalMs: 3_600_000 }],
+        checks: [{ type: "redis", pass: "secret", fall: 10, intervalMs: 3_600_000 }],
         start: "passing",
       },
     ];

@@ -66,7 +66,7 @@ describe("a client node", () => {
 
     const db = {
       name: "db",
-      instances: [{ host: "127.0.0.5", port: 5432, checks: [{ type: "tcp", fall: 100, pass: "secret" }] }],
+      instances: [{ host: "127.0.0.5", port: 5432, checks: [{ type: "redis", fall: 100, pass: "secret" }] }],
     };
     expect((await request(client, "POST", "/api/v1/batch/set-services?replace=true", [db])).status).toBe(200);
     const shown = await request<Service>(client, "GET", "/api/v1/services/db");

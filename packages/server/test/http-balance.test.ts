@@ -230,8 +230,11 @@ describe("GET /api/v1/services/{name}/balance", () => {
   });
 
   it("explains choices without user and password (X11)", async () => {
-    const checks = [{ type: "tcp", intervalMs: 100, user: "admiral", pass: "hunter2" }];
-    await registered("secret", [{ checks }, { checks, up: false }]);
+    const checks = [{ type: "redis", intervalMs: 3_600_000, fall: 100, user: "admiral", pass: "hunter2" }];
+    await registered("secret", [
+      { checks, start: "passing" },
+      { checks: [...checks, { type: "tcp", intervalMs: 100 }], up: false },
+    ]);
     for (const more of ["", "count=2", "policy=hash&key=k"]) {
       const body = await explain("secret", more);
       expect(body.candidates).toHaveLength(2);

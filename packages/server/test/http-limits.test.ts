@@ -160,6 +160,17 @@ describe("a body that is too large", () => {
 });
 
 describe("every call of the API", () => {
+  it.each([
+    [LIMITS.httpHeadersMax, "Connection: close", 200],
+    [LIMITS.httpHeadersMax + 1, "Connection: close", 431],
+    [10 * LIMITS.httpHeadersMax, "Connection: close", 431],
+    [LIMITS.httpHeadersMax + 1, "Connection: upgrade\r\nUpgrade: websocket", 431],
+  ])("with %i headers and %j gets %i, and never loses a header", async (count, connection, status) => {
+    const fillers = Array.from({ length: count - 2 }, (_, at) => `h${at}: 1`);
+    const head = ["GET /api/v1/services HTTP/1.1", "Host: 127.0.0.1", connection, ...fillers, "", ""];
+    expect((await exchange(node.url, head)).status).toBe(status);
+  });
+
   it("rejects unknown parameters without any effect", async () => {
     for (const { method, path } of ALL_CALLS.filter(({ isOriginal }) => !isOriginal)) {
       const reply = await request(

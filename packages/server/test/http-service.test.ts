@@ -94,7 +94,7 @@ describe("/api/v1/services", () => {
 
   it("never returns passwords, and keeps them if stars are written back for the same address (X11)", async () => {
     await register([
-      { name: "secretive", instances: [{ ...dead, checks: [{ type: "tcp", user: "u", pass: "hunter2" }] }] },
+      { name: "secretive", instances: [{ ...dead, checks: [{ type: "redis", user: "u", pass: "hunter2" }] }] },
     ]);
     const replies = await Promise.all(
       ["/api/v1/services", "/api/v1/services/secretive", "/metrics", "/api/v1/cluster/status", "/api/v1/members"].map(
@@ -382,7 +382,7 @@ describe("health checks and balancing", () => {
   it("ignore results for an older definition", async () => {
     await register([{ name: "old", instances: [entry(1, { intervalMs: 60_000 })] }]);
     const old = follower.state.service("old")!.instances[0]!.definedIndex;
-    await register([{ name: "old", instances: [entry(1, { intervalMs: 60_000, user: "u" })] }]);
+    await register([{ name: "old", instances: [entry(1, { intervalMs: 60_000, tls: true })] }]);
     const current = follower.state.service("old")!.instances[0]!.definedIndex;
     expect(current).toBeGreaterThan(old);
     const write = (changes: StatusChange[]) => follower.node.write({ type: "serviceStatus", changes });
@@ -447,7 +447,12 @@ describe("health checks and balancing", () => {
 
   it("never return passwords", async () => {
     const backend = await Backend.open();
-    await register([{ name: "shy", instances: [entry(backend.port, { pass: "hunter2" })] }]);
+    await register([
+      {
+        name: "shy",
+        instances: [{ ...entry(backend.port, { type: "redis", pass: "hunter2", fall: 100 }), start: "passing" }],
+      },
+    ]);
     await everywhere("shy", "1");
     expect((await balance("shy")).body.checks[0]!.pass).toBe("******");
   });

@@ -108,7 +108,6 @@ describe("the configuration", () => {
   it("ignores and lists environment variables that set no key", () => {
     const env = {
       DISTER_BIN: "/usr/bin/disterd",
-      DISTER_GRUOP: "x",
       DISTER_GROUP_NAME: "x",
       DISTER_PORTS: "1,2,3",
       DISTER_API_PORT: "tcp://10.0.0.1:4168",
@@ -117,9 +116,17 @@ describe("the configuration", () => {
       OTHER: "x",
     };
     expect(load("{}", [], env)).toEqual(CONFIG_DEFAULTS);
-    const unknown = ["DISTER_BIN", "DISTER_GRUOP", "DISTER_GROUP_NAME", "DISTER_PORTS", "DISTER_API_PORT", "DISTER_"];
+    const unknown = ["DISTER_BIN", "DISTER_GROUP_NAME", "DISTER_PORTS", "DISTER_API_PORT", "DISTER_"];
     expect(unknownVariables(env)).toEqual(unknown);
     expect(unknownVariables({ DISTER_GROUP: "x", DISTER_PORTS_API: "1" })).toEqual([]);
+  });
+
+  it.each([
+    ["DISTER_GRUOP", "DISTER_GROUP"],
+    ["DISTER_SECRT", "DISTER_SECRET"],
+    ["DISTER_SECRET_FILE", "DISTER_SECRETFILE"],
+  ])("refuses the variable %s, which is meant as %s", (variable, meant) => {
+    expect(() => load("{}", [], { [variable]: "x" })).toThrow(`Did you mean ${meant}?`);
   });
 
   it("accepts roles as names and numbers", () => {

@@ -35,7 +35,7 @@ type Tree = { [key: string]: unknown };
  * and those that Kubernetes sets for a service named `dister`.
  */
 const OTHER_VARIABLES =
-  /^DISTER_(URL|TOKEN|TOKEN_FILE|CA_FILE|KEYPAIR_DIR|CFG|TREE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
+  /^DISTER_(URL|TOKEN|TOKEN_FILE|CA_FILE|KEYPAIR_DIR|CFG|TREE|ROUTE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
 
 const PREFIX = "DISTER_";
 
@@ -107,7 +107,8 @@ export function loadConfig(options: ConfigSources, ...surplus: never[]): Config 
   mergeFile(tree, readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {}, CONFIG_DEFAULTS as Tree, "");
   for (const name of variablesOf(env)) {
     const path = keyPathOf(name);
-    if (path !== undefined) setByPath(tree, path, env[name]!);
+    if (path === undefined) assertNotMisspelled(name);
+    else setByPath(tree, path, env[name]!);
   }
   for (const [flag, text] of flags) setByPath(tree, SHORT_FLAGS.get(flag) ?? [flag], text);
   const read = ConfigSchema.safeParse(tree);
@@ -166,6 +167,23 @@ export function nestedFlagAdvice(name: string): string | undefined {
 /** Variables that start with `DISTER_` but set no key. They can belong to other programs, so they only cause a warning. */
 export function unknownVariables(env: ConfigSources["env"]): string[] {
   return variablesOf(env).filter((name) => keyPathOf(name) === undefined);
+}
+
+/** The variables that Kubernetes and Docker set for a service whose name starts with `dister-`. */
+const OF_A_SERVICE = /_PORT(_|$)|_SERVICE_/;
+
+/** Refuses a variable that nearly names a key, because the node would start without that setting, such as its secret. */
+function assertNotMisspelled(variable: string): void {
+  const name = variable.slice(PREFIX.length);
+  // A short name is close to too many keys.
+  if (name.length < 5 || OF_A_SERVICE.test(variable)) return;
+  const meant = nearest(
+    name,
+    VARIABLES.map((one) => one.slice(PREFIX.length)),
+  );
+  if (meant === undefined) return;
+  const message = `the variable ${variable} sets nothing. Did you mean ${PREFIX}${meant}? Otherwise, unset it for this program`;
+  throw new DisterError("DISTER_ERR_CONFIG", { key: variable }, { message });
 }
 
 function variablesOf(env: ConfigSources["env"]): string[] {

@@ -78,5 +78,12 @@ const KNOWN = {
 export function assertKnownFields(fields: Fields, kind: keyof typeof KNOWN): void {
   const other = fields.otherThan([...KNOWN[kind], ...OF_REPLIES]);
   if (other !== undefined) throw unsupported(fields.pathOf(other));
+  for (const name of ["Namespace", "Partition"]) assertDefaultScope(fields.pathOf(name), fields.text(name));
   for (const check of [...fields.objects("Check"), ...fields.objects("Checks")]) assertKnownFields(check, "check");
+}
+
+/** @throws ConsulError for a namespace or a partition other than the default, because all of them would share the same names. */
+export function assertDefaultScope(field: string, value: string | readonly string[] | undefined): void {
+  if ([value ?? []].flat().some((name) => name !== "" && name !== "default"))
+    throw unsupported(field, "dister has neither namespaces nor partitions, so leave it out");
 }

@@ -88,13 +88,16 @@ describe("a service in a reply", () => {
   });
 
   it("a service in a reply has stars instead of secrets, which are valid in a registration (X11)", () => {
-    const checks = [{ type: "http", url: "http://h/", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
+    const checks = [
+      { type: "redis", host: "h", port: 1, pass: "hunter2" },
+      { type: "http", url: "http://h/", headers: "authorization: Bearer s3cret" },
+    ];
     const instances = [{ checks }];
     const config = ServiceSpecSchema.parse({ name: "s", instances });
     const text = JSON.stringify(viewService(stored(config)));
     expect(text).not.toMatch(/hunter2|s3cret/);
     const [again] = ServiceSpecSchema.parse(JSON.parse(text)).instances;
-    expect(again!.checks[0]).toMatchObject({ pass: REDACTED, headers: REDACTED, url: "http://h/" });
+    expect(again!.checks).toMatchObject([{ pass: REDACTED }, { headers: REDACTED, url: "http://h/" }]);
   });
 
   it("a service in a reply has the state of its instances and no internal fields", () => {

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { DisterError } from "@dister/types";
+import { DisterError, LIMITS } from "@dister/types";
 import type { ApiError } from "@dister/types/internal";
 import { errorBody } from "../dispatch/request.ts";
 import { http } from "./node-http.ts";
@@ -49,6 +49,12 @@ export function refuseConnection(error: Error & { code?: string }, socket: Socke
   const got = status === 408 ? "an incomplete request" : "malformed HTTP";
   const known = new DisterError("DISTER_ERR_INVALID", { field: "request", got, allowed: "an HTTP/1.1 request" });
   socket.end(rawError(status, errorBody(known)));
+}
+
+/** Replies to a request with too many headers, and closes the connection without waiting for the body. */
+export function refuseHeaders(socket: Socket): void {
+  const details = { field: "request", got: "more headers", allowed: `at most ${LIMITS.httpHeadersMax} headers` };
+  socket.end(rawError(431, errorBody(new DisterError("DISTER_ERR_INVALID", details))));
 }
 
 /** A complete HTTP response with `connection: close`, for connections without a parsed request. */

@@ -6,7 +6,7 @@ import type { SecureContext } from "node:tls";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CALLER_GONE } from "../dispatch/request.ts";
-import { REPLY_HEADERS } from "./http-errors.ts";
+import { REPLY_HEADERS, refuseHeaders } from "./http-errors.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { http } from "./node-http.ts";
 import { OpenConnections } from "./open-connections.ts";
@@ -58,10 +58,13 @@ export class HttpListener {
     this.replies = new LargeReplies(parts);
     this.server = http.createServer(
       { requireHostHeader: false, shouldUpgradeCallback: asksForWebSocket },
-      connections.serialize(parts.handle),
+      connections.serialize((request, response) =>
+        hasTooManyHeaders(request) ? refuseHeaders(request.socket) : parts.handle(request, response),
+      ),
     );
     this.server.requestTimeout = REQUEST_MS;
-    this.server.maxHeadersCount = LIMITS.httpHeadersMax;
+    // Node.js drops the headers beyond this count, so one more shows that a request has too many.
+    this.server.maxHeadersCount = LIMITS.httpHeadersMax + 1;
     this.server.keepAliveTimeout = options.keepAliveMs;
     // A client that has closed only its own side, as netcat does, still gets the reply.
     Object.assign(this.server, { httpAllowHalfOpen: true });
@@ -141,6 +144,11 @@ export class HttpListener {
 }
 
 /** Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests, which must get their ordinary reply. */
-function asksForWebSocket({ headers }: IncomingMessage): boolean {
-  return headers.upgrade?.toLowerCase() === "websocket";
+function asksForWebSocket(request: IncomingMessage): boolean {
+  return request.headers.upgrade?.toLowerCase() === "websocket" && !hasTooManyHeaders(request);
+}
+
+/** A dropped header could be a condition, a request id, or the mark of a proxy. */
+function hasTooManyHeaders({ rawHeaders }: IncomingMessage): boolean {
+  return rawHeaders.length > 2 * LIMITS.httpHeadersMax;
 }

@@ -19,7 +19,7 @@ export const LIMITS = Object.freeze({
    * closed.
    */
   httpDiscardedBytesMax: 64 * MIB,
-  /** Number of headers in an HTTP request; further headers are ignored. */
+  /** Number of headers in an HTTP request; a request with more gets 431. */
   httpHeadersMax: 100,
   /** Pipelined requests on one HTTP connection that wait for earlier replies. Beyond the limit, the connection is closed. */
   httpPipelinedMax: 32,

@@ -7,7 +7,7 @@ const CONNECTING = ["tcp", "http", "mysql", "pgsql", "redis", "grpc"];
 /** Each way to define a check of an instance's own address. */
 function definitionsFor(host: string): object[] {
   const url = `http://${host.includes(":") ? `[${host.replace(/%.*/, "")}]` : host}:8080/`;
-  const fieldsOf = (type: string) => (type === "http" ? { url } : { user: "u" });
+  const fieldsOf = (type: string) => (type === "http" ? { url } : type.endsWith("sql") ? { user: "u" } : {});
   return [
     { instances: [{ host, port: 8080, checks: [{ type: "tcp", host, port: 8080 }] }] },
     ...CONNECTING.map((type) => ({ instances: [{ host, port: 8080, checks: [{ type, ...fieldsOf(type) }] }] })),

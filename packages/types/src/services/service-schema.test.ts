@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { CHECK_FIELDS, CheckSchema } from "./check-schema.ts";
+import { CHECK_TYPE_NAMES, CHECK_TYPES, type CheckType, checkTypesWith, hasCheckField } from "./check-types.ts";
+import { CHECK_TIMING } from "./instance-checks.ts";
 import { InstanceSpecSchema } from "./instance-schema.ts";
 import { ServicesSchema } from "./schemas.ts";
 import { parseServices } from "./service-problem.ts";
@@ -61,7 +63,7 @@ describe("the definition of a service", () => {
   });
 
   it.each([
-    ["user", { user: "me", pass: "secret" }],
+    ["user", { user: "me" }],
     ["contains", { method: "head", contains: "ok" }],
     ["equals", { method: "HEAD", equals: "ok" }],
   ])("an http check that could never pass is rejected with its field %s", (field, more) => {
@@ -215,4 +217,46 @@ it("the setting lastResort is refused on an instance, where only the mark of a r
     ServiceSpecSchema.safeParse({ name: "db", instances: [{ host: "db.invalid", checks: [], lastResort }] });
   expect(parse(false).error?.message).toContain("set lastResort on the service");
   expect(parse(true).data!.instances[0]).not.toHaveProperty("lastResort");
+});
+
+describe("the fields of each type of check", () => {
+  const SAMPLES: Record<Exclude<keyof typeof CHECK_FIELDS, "type">, unknown> = {
+    ...{ id: "a", name: "a", notes: "a", host: "h", port: 2, user: "a", pass: "a", database: "a" },
+    ...{ tls: true, verify: false, loopback: false, service: "a", script: "a", result: "exit-code" },
+    ...{
+      url: "/a",
+      method: "PUT",
+      headers: "a: b",
+      body: "a",
+      redirects: 1,
+      expect: "204",
+      contains: "a",
+      equals: "a",
+    },
+    ...{ ttlMs: 5_000, intervalMs: 5_000, timeoutMs: 5_000, rise: 5, fall: 5, jitter: 5 },
+  };
+  const errorWith = (type: CheckType, more: object) => {
+    const needed = Object.fromEntries(CHECK_TYPES[type].needs.map((field) => [field, SAMPLES[field]]));
+    return errorOf({ instances: [node({ checks: [{ type, ...needed, ...more }] })] });
+  };
+
+  it.each(CHECK_TYPE_NAMES)("a %s check accepts its own fields, and refuses each other one by name", (type) => {
+    for (const [field, value] of Object.entries(SAMPLES)) {
+      const expected = hasCheckField(type, field) ? /^$/ : new RegExp(`checks.0.${field}.*no value for type ${type}`);
+      expect(errorWith(type, { [field]: value }), field).toMatch(expected);
+    }
+  });
+
+  it("every field belongs to a type, and a tcp check has no url", () => {
+    expect(Object.keys(SAMPLES).filter((field) => checkTypesWith(field).length === 0)).toEqual([]);
+    expect(errorWith("tcp", { url: "/health", expect: "200" })).toContain("Remove url, or use the type http");
+  });
+
+  it("an http check with a whole URL has no address of its own", () => {
+    expect(errorWith("http", { url: "http://a.invalid/", port: 2 })).toContain("no value unless url is a path");
+  });
+
+  it("the empty texts and the default timing of the routes of 2018 count as no value", () => {
+    expect(errorWith("ttl", { user: "", pass: "", tls: false, ...CHECK_TIMING })).toBe("");
+  });
 });

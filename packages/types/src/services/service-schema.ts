@@ -1,10 +1,10 @@
 import * as z from "zod";
 import { isOwnMachine } from "../addresses/own-machine.ts";
 import { LIMITS } from "../base/limits.ts";
-import { isCheckUrl, pointToChecks } from "./check-schema.ts";
-import { CHECK_TYPE_NAMES, CHECK_TYPES } from "./check-types.ts";
+import { type CheckConfig, isCheckUrl, pointToChecks } from "./check-schema.ts";
+import { CHECK_TYPES, checkTypesWith, hasCheckField } from "./check-types.ts";
 import { boolean, forgetTime, integer, text } from "./field-schemas.ts";
-import { type Check, checksOf } from "./instance-checks.ts";
+import { CHECK_TIMING, type Check, checksOf } from "./instance-checks.ts";
 import { instanceIds, SERVICE_NAME } from "./instance-id.ts";
 import { type InstanceSpec, InstanceSpecSchema } from "./instance-schema.ts";
 import { hasSettings } from "./service-settings.ts";
@@ -19,17 +19,41 @@ function validateChecks(instance: InstanceSpec, reject: Reject): void {
     for (const field of CHECK_TYPES[check.type].needs) {
       if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
     }
-    if (check.type !== "ttl" && check.ttlMs !== undefined)
-      reject([...path, "ttlMs"], "no value unless the type is ttl");
+    validateFields(instance.checks[at]!, (field, expected) => reject([...path, field], expected));
     if (check.url !== undefined && !isCheckUrl(check.url))
       reject([...path, "url"], "a URL, or a path together with a valid host and port");
-    if (check.tls && !CHECK_TYPES[check.type].tls) {
-      const types = CHECK_TYPE_NAMES.filter((name) => CHECK_TYPES[name].tls).join(", ");
-      reject([...path, "tls"], `for a check of type ${types}; an http check uses TLS with an https address`);
-    }
     if (check.type === "http") validateHttpCheck(check, (field, expected) => reject([...path, field], expected));
     if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
   });
+}
+
+/** The values that stand for no value. The routes of 2018 use empty texts, and add the default timing to every check. */
+function isNoValue(field: string, value: unknown): boolean {
+  if (value === undefined || value === "") return true;
+  // One report decides a `ttl` check anyway.
+  if (field === "fall" && value === 1) return true;
+  return value === (field === "tls" ? false : Reflect.get(CHECK_TIMING, field));
+}
+
+const HTTP_ADVICE: Readonly<Record<string, string>> = {
+  tls: "; an http check uses TLS with an https address",
+  user: "; an http check sends a login in headers, as Authorization",
+};
+
+/** Rejects the fields that would have no effect, because the check would then test less than its author believes. */
+function validateFields(check: CheckConfig, reject: (field: string, expected: string) => void): void {
+  const { type, url } = check;
+  for (const [field, value] of Object.entries(check)) {
+    if (hasCheckField(type, field) || isNoValue(field, value)) continue;
+    const advice = (type === "http" && HTTP_ADVICE[field]) || "";
+    reject(
+      field,
+      `no value for type ${type}. Remove ${field}, or use the type ${checkTypesWith(field).join(", ")}${advice}`,
+    );
+  }
+  if (url === undefined || url.startsWith("/")) return;
+  for (const field of ["host", "port"] as const)
+    if (check[field] !== undefined) reject(field, "no value unless url is a path");
 }
 
 /** Validates a local instance: it must listen on loopback, and use only `ttl` checks, because other machines cannot reach it. */
@@ -43,7 +67,6 @@ function validateLocal(instance: InstanceSpec, reject: Reject): void {
 
 /** Rejects fields with which the check could never pass. */
 function validateHttpCheck(check: Check, reject: (field: string, expected: string) => void): void {
-  if (check.user) reject("user", "no value for type http: send a login in headers, as Authorization");
   for (const field of ["contains", "equals"] as const) {
     if (check.method === "HEAD" && check[field]) reject(field, "no value with the method HEAD, which has no body");
   }

@@ -154,7 +154,7 @@ async function registerServices(client, port) {
       tags: [n % 2 ? "us" : "eu", version],
       meta: { rack: `r${n + 1}` },
       checks: [
-        { id: "ready", type: "http", url: `http://127.0.0.1:${port}/${status}`, fall: 1, ...target },
+        { id: "ready", type: "http", url: `/${status}`, fall: 1, ...target },
         { id: "port", type: "tcp", ...target },
       ],
     })),

@@ -97,9 +97,9 @@ test.each([
   expect(await run("dister history typo", cwd)).toMatchObject({ code: 4, stdout: "" });
 });
 
-test("`dister service import` names the fields of Consul that it does not import", async () => {
-  const { stderr } = await run("dister service import f", directoryWith({ f: UNKNOWN_CONSUL_FIELD[0] }));
-  expect(stderr).toMatch(/not imported: .*prot/);
+test("`dister service import` refuses a field of a service that it does not know", async () => {
+  const result = await run("dister service import f", directoryWith({ f: UNKNOWN_CONSUL_FIELD[0] }));
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringMatching(UNKNOWN_CONSUL_FIELD[1]) });
 });
 
 test("a node reports each file of its service directory that it cannot use completely", async () => {

@@ -95,7 +95,7 @@ export interface Balancer<T extends Candidate> {
 export function createBalancer<T extends Candidate>(
   candidates: readonly T[],
   options: BalancerOptions<T>,
-  ...surplus: never[]
+  ...surplus: undefined[]
 ): Balancer<T> {
   checkNoSurplus(surplus);
   checkArray("candidates", candidates);

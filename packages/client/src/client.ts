@@ -198,7 +198,7 @@ export interface Client extends Namespace, AsyncDisposable {
  * console.log(await client.kv.get("color"));
  * ```
  */
-export function connect(options: ClientOptions = {}, ...surplus: never[]): Client {
+export function connect(options: ClientOptions = {}, ...surplus: undefined[]): Client {
   if (surplus.some((argument) => argument !== undefined))
     throw invalid("argument after the options", typeof surplus[0], "none. Put all options into one object");
   const core = createCore(options, platformOf(options));

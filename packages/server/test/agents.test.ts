@@ -268,7 +268,7 @@ it("an instance cannot be resumed while its machine or its process drains it", a
   expect(await setMode({ mode: "active" })).toMatchObject(refusal("its own process"));
   await setMode({ mode: "active", lease });
   expect(await setMode({ mode: "active" })).toMatchObject({ status: 200 });
-  expect(cluster.state.instance("web", "a")?.mode).toBe("active");
+  expect(cluster.state.instance({ service: "web", id: "a" })?.mode).toBe("active");
 });
 
 it("a drain follows the data of a client node to another name and address, but not to other clones of its image", async () => {

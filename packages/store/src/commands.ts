@@ -94,7 +94,7 @@ const GIVEN_FIELDS = ["command", "requestId", "timeMs", "wallMs", "authorization
  * const payload = encodeCommand({ requestId: "order-17", command: { type: "kvAdd", key: "sold", by: 1 } });
  * ```
  */
-export function encodeCommand(options: GivenCommand, ...surplus: never[]): Uint8Array {
+export function encodeCommand(options: GivenCommand, ...surplus: undefined[]): Uint8Array {
   checkNoSurplus(surplus);
   checkFields("options", options, GIVEN_FIELDS);
   const {

@@ -20,7 +20,7 @@ import { checkOptions, type StoreOptions } from "./store-arguments.ts";
  * console.log(store.kv("color").value);
  * ```
  */
-export async function openStore(options: StoreOptions, ...surplus: never[]): Promise<Store> {
+export async function openStore(options: StoreOptions, ...surplus: undefined[]): Promise<Store> {
   checkNoSurplus(surplus);
   checkOptions(options);
   const { path, image, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = options;

@@ -60,7 +60,7 @@ export class MemoryNetwork implements MemoryWires {
   readonly #members = new Map<NodeId, MemoryPeer>();
 
   /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-  constructor(options: MemoryNetworkOptions, ...surplus: never[]) {
+  constructor(options: MemoryNetworkOptions, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     checkOptions("options", options);
     const { clock, rng, reconnectMs = 50, ...behavior } = options;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { coloredDifference, differenceText } from "./difference.ts";
+import { differenceText, shownDifference } from "./difference.ts";
 
 const lines = (prefix: string) => Array.from({ length: 1_001 }, (_, at) => `${prefix}${at}\n`).join("");
 
@@ -17,6 +17,10 @@ test.each([
 });
 
 test("a difference has colors only on a terminal", () => {
-  const text = (isTTY: boolean) => coloredDifference(" a\n-b\n+c", { write() {}, isTTY }, { TERM: "xterm" });
+  const text = (isTTY: boolean) =>
+    shownDifference({ key: "k", showValues: true }, ["a\nb\n", "a\nc\n"], { write() {}, isTTY }, { TERM: "xterm" })
+      .split("\n")
+      .slice(-3)
+      .join("\n");
   expect([text(false), text(true)]).toEqual([" a\n-b\n+c", " a\n\u001b[31m-b\u001b[39m\n\u001b[32m+c\u001b[39m"]);
 });

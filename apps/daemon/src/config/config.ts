@@ -99,7 +99,7 @@ export function isBooleanFlag(flag: string): boolean {
  * const config = loadConfig({ env: process.env, flags: new Map([["minnode", "1"]]) });
  * ```
  */
-export function loadConfig(options: ConfigSources, ...surplus: never[]): Config {
+export function loadConfig(options: ConfigSources, ...surplus: undefined[]): Config {
   checkNoSurplus(surplus);
   checkSources("options", options);
   const { cfg, env, flags } = options;

@@ -123,7 +123,7 @@ export interface CreateNodeOptions extends ConfigInput {
  * await node.stop();
  * ```
  */
-export async function createNode(options: CreateNodeOptions = {}, ...surplus: never[]): Promise<RunningNode> {
+export async function createNode(options: CreateNodeOptions = {}, ...surplus: undefined[]): Promise<RunningNode> {
   checkNoSurplus(surplus);
   checkFields("options", options, [...Object.keys(ConfigSchema.shape), "logger", "audit"]);
   const { logger = NO_LOGGER, audit, ...keys } = options;

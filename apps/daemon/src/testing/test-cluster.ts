@@ -46,7 +46,7 @@ export interface TestCluster extends AsyncDisposable {
  * await node.client.kv.set("color", "blue");
  * ```
  */
-export async function startTestNode(config: TestConfig = {}, ...surplus: never[]): Promise<TestNode> {
+export async function startTestNode(config: TestConfig = {}, ...surplus: undefined[]): Promise<TestNode> {
   checkNoSurplus(surplus);
   const cluster = await startTestCluster(1, config);
   const stop = (): Promise<void> => cluster.stop();
@@ -69,7 +69,7 @@ export async function startTestNode(config: TestConfig = {}, ...surplus: never[]
 export async function startTestCluster(
   count = 3,
   config: TestConfig | ((node: number) => TestConfig) = {},
-  ...surplus: never[]
+  ...surplus: undefined[]
 ): Promise<TestCluster> {
   checkNoSurplus(surplus);
   checkInteger("count", count, 1);

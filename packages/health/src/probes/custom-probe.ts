@@ -56,7 +56,7 @@ const checkOptions = accepts.fields<CustomProbeOptions>({
  * Runs an allowed executable: ok if it prints `1` and only white space around it, unless `result` is set. It runs as
  * the user of this process, in `/`, without input. At its end or timeout, the rest of its process group is killed.
  */
-export async function customProbe(options: CustomProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function customProbe(options: CustomProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) => {

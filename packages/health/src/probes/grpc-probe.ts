@@ -19,7 +19,7 @@ const REPLY_BYTES_MAX = 1_024;
 const checkOptions = accepts.fields<GrpcProbeOptions>({ service: accepts.optional(ANY_TEXT), ...HOST_CHECKS });
 
 /** Calls the standard health service, `grpc.health.v1.Health/Check`: ok if the status is SERVING. */
-export async function grpcProbe(options: GrpcProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function grpcProbe(options: GrpcProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) => {

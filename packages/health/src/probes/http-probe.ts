@@ -96,7 +96,7 @@ const checkOptions = accepts.fields<HttpProbeOptions>({
  * const { ok, output } = await httpProbe({ url: "http://127.0.0.1:8080/health", expect: "200-299", timeoutMs: 2_000 });
  * ```
  */
-export async function httpProbe(options: HttpProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function httpProbe(options: HttpProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   const expectation = expectationOf(options);

@@ -7,7 +7,7 @@ import { type DriverSocket, driver, startTls, usesTls } from "./driver-socket.ts
 import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
 
 /** Logs in to MySQL or MariaDB and runs `select 1`. Needs the driver `mysql2`. */
-export async function mysqlProbe(options: DatabaseProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function mysqlProbe(options: DatabaseProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   return databaseProbe(start, options);
 }

@@ -7,7 +7,7 @@ import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
 const INVALID_REPLY = "login refused or invalid reply";
 
 /** Logs in to PostgreSQL and runs `select 1`. Needs the driver `pg`. */
-export async function pgsqlProbe(options: DatabaseProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function pgsqlProbe(options: DatabaseProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   return databaseProbe(start, options);
 }

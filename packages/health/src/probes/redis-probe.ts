@@ -27,7 +27,7 @@ const checkOptions = accepts.fields<RedisProbeOptions>({
 });
 
 /** Logs in if there is a user or a password, and sends PING: ok if the reply is PONG. */
-export async function redisProbe(options: RedisProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function redisProbe(options: RedisProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) => {

@@ -26,7 +26,7 @@ const TIMEOUT_MS = 1_000;
  * lookups of one name share the result, and names that timed out the last time are resolved one after the other, which
  * leaves capacity for the others.
  */
-export function sharedLookup(options: SharedLookupOptions = {}, ...surplus: never[]): NameLookup {
+export function sharedLookup(options: SharedLookupOptions = {}, ...surplus: undefined[]): NameLookup {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   const { lookup = systemLookup, clock = systemClock } = options;

@@ -15,7 +15,7 @@ const checkOptions = accepts.fields<TcpProbeOptions>(HOST_CHECKS);
  * const { ok, failure, latencyMs } = await tcpProbe({ host: "127.0.0.1", port: 5432, timeoutMs: 2_000 });
  * ```
  */
-export async function tcpProbe(options: TcpProbeOptions, ...surplus: never[]): Promise<ProbeResult> {
+export async function tcpProbe(options: TcpProbeOptions, ...surplus: undefined[]): Promise<ProbeResult> {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) =>

@@ -149,7 +149,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   #stopped = false;
 
   /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-  constructor(options: CheckSchedulerOptions<T>, ...surplus: never[]) {
+  constructor(options: CheckSchedulerOptions<T>, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     checkOptions("options", options);
     const { clock = systemClock, rng = systemRng } = options;

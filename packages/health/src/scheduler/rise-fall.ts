@@ -29,7 +29,7 @@ export class RiseFall {
   #against: { status: Status; count: number } = { status: STATUS.dead, count: 0 };
 
   /** @throws DisterError `DISTER_ERR_INVALID` if `rise` or `fall` is not a whole number from 1, or `initial` is no status. */
-  constructor(options: RiseFallOptions, ...surplus: never[]) {
+  constructor(options: RiseFallOptions, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     checkFields("options", options, ["rise", "fall", "initial"]);
     this.#rise = countOf("rise", options.rise);

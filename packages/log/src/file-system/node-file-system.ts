@@ -77,7 +77,7 @@ export class NodeFileSystem implements FileSystem {
    * @param options.lock - locks a file and returns the function that unlocks it. The default identifies the owner by process id, so it
    *   does not work between containers.
    */
-  constructor(options: { readonly lock?: (path: string) => () => void } = {}, ...surplus: never[]) {
+  constructor(options: { readonly lock?: (path: string) => () => void } = {}, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     checkFields("options", options, ["lock"]);
     const { lock = takeLock } = options;

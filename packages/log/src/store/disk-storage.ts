@@ -16,7 +16,11 @@ import { openLog } from "./open-log.ts";
  * const replica = await startReplica({ address, network, stateMachine, storage: diskStorage("/var/lib/queue") });
  * ```
  */
-export function diskStorage(directory: string, options: Partial<LogTuning> = {}, ...surplus: never[]): ReplicaStorage {
+export function diskStorage(
+  directory: string,
+  options: Partial<LogTuning> = {},
+  ...surplus: undefined[]
+): ReplicaStorage {
   checkNoSurplus(surplus);
   checkString("directory", directory);
   checkFields("options", options, Object.keys(LOG_DEFAULTS));

@@ -58,7 +58,7 @@ const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove"
  * for (const { index, payload } of log.read(log.firstIndex())) console.log(index, payload.toString());
  * ```
  */
-export async function openLog(options: LogOptions, ...surplus: never[]): Promise<DiskLog> {
+export async function openLog(options: LogOptions, ...surplus: undefined[]): Promise<DiskLog> {
   checkNoSurplus(surplus);
   const context = contextOf(options);
   context.fileSystem.makeDirectory(context.directory);

@@ -110,7 +110,7 @@ export class IdentityFile {
    */
   static open(
     options: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string },
-    ...surplus: never[]
+    ...surplus: undefined[]
   ): IdentityFile {
     checkNoSurplus(surplus);
     checkOpenOptions("options", options);

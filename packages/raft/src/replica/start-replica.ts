@@ -46,7 +46,7 @@ const GROUP = "replica.raft.dister";
  */
 export async function startReplica<Result>(
   options: ReplicaOptions<Result>,
-  ...surplus: never[]
+  ...surplus: undefined[]
 ): Promise<Replica<Result>> {
   checkNoSurplus(surplus);
   assertNodeVersion(process.versions.node, "@dister/raft");

@@ -91,7 +91,7 @@ export class ClientNode {
    * Prepares the node, but opens no port before `start`. The role of `self` must be `ROLE.client`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(options: ClientNodeOptions, ...surplus: never[]) {
+  constructor(options: ClientNodeOptions, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     const { components, settings } = clientArguments(options);
     const { self, identity, clock, scheduler, network, rng, logger, transport } = components;

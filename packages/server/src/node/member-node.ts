@@ -113,7 +113,7 @@ export class MemberNode {
    * Prepares the node, but opens no port before `start`. The caller closes the components after `stop`.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(options: MemberNodeOptions, ...surplus: never[]) {
+  constructor(options: MemberNodeOptions, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     const { components, settings } = memberArguments(options);
     raftOptions(settings.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.

@@ -9,7 +9,7 @@ export interface FileSystemSubject {
 }
 
 /** Tests for every `FileSystem`. Survival of power loss is excluded: it requires a disk that can lose data. */
-export function fileSystemConformance(suite: Suite<FileSystemSubject>, ...surplus: never[]): void {
+export function fileSystemConformance(suite: Suite<FileSystemSubject>, ...surplus: undefined[]): void {
   checkNoSurplus(surplus);
   const check = openSuite("FileSystem", suite);
 

@@ -26,7 +26,7 @@ const NODE = "00000000000000AB";
  * });
  * ```
  */
-export function logStoreConformance(suite: LogStoreSuite, ...surplus: never[]): void {
+export function logStoreConformance(suite: LogStoreSuite, ...surplus: undefined[]): void {
   checkNoSurplus(surplus);
   const check = openSuite("LogStore", suite, { restart: accepts.optional(checkFunction) });
 

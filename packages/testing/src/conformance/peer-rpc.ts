@@ -85,7 +85,7 @@ function expectCode(outcome: Outcome<unknown>, code: ErrorCode): DisterError {
 }
 
 /** Tests for every {@link PeerRpc}, together with the transport that connects it to its peers. */
-export function peerRpcConformance(suite: Suite<PeerLab>, ...surplus: never[]): void {
+export function peerRpcConformance(suite: Suite<PeerLab>, ...surplus: undefined[]): void {
   checkNoSurplus(surplus);
   const check = openSuite("PeerRpc", suite);
   answerChecks(check);

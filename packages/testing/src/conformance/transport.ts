@@ -199,7 +199,7 @@ async function ended<T>(lab: TransportLab, promise: Promise<T>, what: string): P
 }
 
 /** Tests for every {@link Transport}. */
-export function transportConformance(suite: Suite<TransportLab>, ...surplus: never[]): void {
+export function transportConformance(suite: Suite<TransportLab>, ...surplus: undefined[]): void {
   checkNoSurplus(surplus);
   const check = openSuite("Transport", suite);
   messageChecks(check);

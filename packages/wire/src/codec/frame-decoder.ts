@@ -35,7 +35,7 @@ export class FrameDecoder {
   #header: FrameHeader | undefined;
   #failure: DisterError | undefined;
 
-  constructor(options: { readonly bodyBytesMax?: number } = {}, ...surplus: never[]) {
+  constructor(options: { readonly bodyBytesMax?: number } = {}, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     checkFields("options", options, ["bodyBytesMax"]);
     const { bodyBytesMax = LIMITS.frameBytesMax } = options;

@@ -58,7 +58,7 @@ export async function send(
   target: Socket | { readonly host: string; readonly port: number },
   msg: OutgoingMsg,
   options: SendOptions = {},
-  ...surplus: never[]
+  ...surplus: undefined[]
 ): Promise<void> {
   checkNoSurplus(surplus);
   const own = !(target instanceof Socket);
@@ -105,7 +105,7 @@ async function frameOf(msg: OutgoingMsg, { compress = false }: SendOptions): Pro
 export async function receive(
   socket: Socket,
   options: ReceiveOptions = {},
-  ...surplus: never[]
+  ...surplus: undefined[]
 ): Promise<Msg & { readonly body: Buffer }> {
   checkNoSurplus(surplus);
   if (!(socket instanceof Socket) || socket.readableEncoding !== null) {

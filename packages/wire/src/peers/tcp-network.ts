@@ -19,7 +19,7 @@ const checkOptions = accepts.fields<TcpNetworkOptions>(NETWORK_CHECKS);
  * const replica = await startReplica({ address, storage, stateMachine, network: tcpNetwork({ secret: process.env.SECRET }) });
  * ```
  */
-export function tcpNetwork(options: TcpNetworkOptions = {}, ...surplus: never[]): ReplicaNetwork {
+export function tcpNetwork(options: TcpNetworkOptions = {}, ...surplus: undefined[]): ReplicaNetwork {
   checkNoSurplus(surplus);
   checkOptions("options", options);
   return {

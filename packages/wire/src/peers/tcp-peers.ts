@@ -113,7 +113,7 @@ export class TcpPeers implements Transport, PeerRpc {
    * peers.serve("echo", (from, body) => body);
    * ```
    */
-  static async listen(options: TcpPeersOptions, ...surplus: never[]): Promise<TcpPeers> {
+  static async listen(options: TcpPeersOptions, ...surplus: undefined[]): Promise<TcpPeers> {
     checkNoSurplus(surplus);
     const settings = settingsOf(options);
     const peers = new TcpPeers(settings);

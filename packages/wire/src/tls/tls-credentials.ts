@@ -63,7 +63,7 @@ export class TlsCredentials {
    * Verifies that key, certificate, and CA match each other, the group, and the time.
    * @throws DisterError `DISTER_ERR_CONFIG` that names `Tls.cert`, `Tls.key` or `Tls.ca`; `DISTER_ERR_INVALID` for a wrong type.
    */
-  static of(pem: TlsPem, options: TlsUse, ...surplus: never[]): TlsCredentials {
+  static of(pem: TlsPem, options: TlsUse, ...surplus: undefined[]): TlsCredentials {
     checkNoSurplus(surplus);
     checkPem("pem", pem);
     checkUse("options", options);

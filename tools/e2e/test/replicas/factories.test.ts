@@ -23,7 +23,7 @@ const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const REPORTS = globSync("tools/docs/test/api-reports/*.api.md", { cwd: ROOT });
 
 /** How to give options to a factory, one of these options, and the package whose README lists all of them. */
-type Factory = [call: (options: never, ...surplus: never[]) => unknown, option: string, listedBy?: string];
+type Factory = [call: (options: never, ...surplus: undefined[]) => unknown, option: string, listedBy?: string];
 
 const IDENTITY = IdentityFile.open({ fileSystem: new MemoryFileSystem(), directory: "/data", group: "g" });
 const PEM = { cert: "", key: "", ca: "" };

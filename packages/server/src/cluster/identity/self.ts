@@ -34,7 +34,7 @@ export class Self {
    * Only `identity` is required. By default, the node is a server with the name of its host.
    * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
    */
-  constructor(options: { identity: IdentityFile } & Optional<SelfDetails>, ...surplus: never[]) {
+  constructor(options: { identity: IdentityFile } & Optional<SelfDetails>, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     const { name, ip, role, version, ports, stateVersion, rng } = completeSelfOptions(options);
     this.#identity = options.identity;

@@ -1,7 +1,8 @@
-// The rules of state version 6 for the history of keys, for the removal of an owner, and for conditional writes.
+// The rules of state version 6 for the history of keys, for the removal of an owner, for the delays of locks, and for conditional writes.
 
 import { type Command, ENTRY_KIND } from "@dister/types";
 import {
+  ANONYMOUS,
   encodeMembership,
   type InstanceConfig,
   membershipOf,
@@ -98,12 +99,62 @@ describe("the history of a key", () => {
   });
 });
 
-describe("the removal of an owner", () => {
-  async function removeOwner(store: Store, owner: string, keys: string[]): Promise<void> {
-    await run(store, "bob", { type: "ownerRemove", owner, keys });
-    while ((await run(store, "bob", { type: "ownerRemove", owner, keys: [] })).changed > 0);
+async function removeOwner(store: Store, owner: string, keys: string[]): Promise<void> {
+  await run(store, "bob", { type: "ownerRemove", owner, keys });
+  while ((await run(store, "bob", { type: "ownerRemove", owner, keys: [] })).changed > 0);
+}
+
+describe("the delay of a lock", () => {
+  const claim = (delayMs: number) =>
+    txn([{ type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs, waits: true }], { ttlMs: 1_000 });
+  const end = (lease: number, isExpiry = false): Command => ({ type: "leaseEnd", leases: [lease], isExpiry });
+  const isGranted = (store: Store) => store.lock("l")!.claims[0]!.token > 0;
+
+  /** Returns a store in which `holder` has the lock, and bob waits for it. */
+  async function contended({ version = 6, holder = "alice", delayMs = 6_000 }) {
+    const store = await start(version);
+    const { logId: lease } = await run(store, holder, claim(delayMs));
+    await run(store, "bob", claim(0));
+    return { store, lease };
   }
 
+  const LOSSES: Record<string, (store: Store, lease: number) => Promise<unknown>> = {
+    "another name ends its lease": (store, lease) => run(store, "bob", end(lease)),
+    "its owner is removed": (store) => removeOwner(store, "alice", []),
+    "its owner is removed after an expiry": async (store, lease) => {
+      await run(store, undefined, end(lease, true));
+      await removeOwner(store, "alice", []);
+    },
+  };
+
+  test.each(Object.entries(LOSSES))("protects a holder if %s, from state version 6", async (_name, lose) => {
+    for (const version of [5, 6]) {
+      const { store, lease } = await contended({ version });
+      await lose(store, lease);
+      expect([version, isGranted(store)]).toEqual([version, version === 5]);
+    }
+  });
+
+  test.each([
+    ["alice", "alice"],
+    [ANONYMOUS, "alice"],
+  ])("does not start if a lease of %s is ended by %s, who can be its holder", async (holder, caller) => {
+    const { store, lease } = await contended({ holder });
+    await run(store, caller, end(lease));
+    expect(isGranted(store)).toBe(true);
+  });
+
+  test("lasts at most a minute after the removal of its owner, and counts for nobody", async () => {
+    const { store } = await contended({ delayMs: 86_400_000 });
+    await removeOwner(store, "alice", []);
+    const leftMs = store.lock("l")!.delayedUntilMs - store.logTimeMs();
+    expect(leftMs).toBeGreaterThan(55_000);
+    expect(leftMs).toBeLessThanOrEqual(60_000);
+    expect(store.owners()).not.toContain("alice");
+  });
+});
+
+describe("the removal of an owner", () => {
   test("hands over what another name has written last, and removes the rest", async () => {
     const store = await start();
     await run(store, "alice", {

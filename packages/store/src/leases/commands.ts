@@ -73,7 +73,7 @@ function endLeasesAndDelays(
     throw new Rejection("DISTER_ERR_INVALID", { field: "leases", got: `${count} keys and instances`, allowed });
   }
   const ended = [...new Set(leases)].flatMap((id) => state.leases.get(id) ?? []);
-  endLeases(context, ended, isExpiry);
+  endLeases(context, ended, isExpiry ? "expiry" : "release");
   const due = state.locks.due(state.logTimeMs).sort(compareText);
   for (const name of due) lockChanged(context, name, state.locks.endDelay(name, state));
   return ended.length + due.length;

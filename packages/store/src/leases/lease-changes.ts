@@ -1,5 +1,6 @@
 import { compareText } from "@dister/model/collections";
 import type { Lease, LeaseId, Lock } from "@dister/types";
+import { ANONYMOUS, stateVersionOf } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
@@ -18,10 +19,14 @@ export interface LeasesState extends KeysState, ServicesState {
 }
 
 type Context = ApplyContext<LeasesState>;
+/** Why a lease ends. */
+type Cause = "expiry" | "release" | "removal";
 
 /** Estimated memory of a lease, and of each instance on which it depends. Their names are counted separately. */
 const LEASE_BYTES = 400;
 const DEPENDENCY_BYTES = 150;
+/** The first state version in which the delay of a lock also holds when somebody else ends the lease of its holder. */
+export const KEPT_DELAY_VERSION = 6;
 
 /** Adds a lease to its owner's usage (`sign` 1), or subtracts it (`sign` -1). */
 export function countLease(tally: Tally, { owner, name = "", instances = [] }: Omit<Lease, "id">, sign: 1 | -1): void {
@@ -67,10 +72,12 @@ function withDeadline(lease: Lease, logTimeMs: number): Lease {
 /**
  * Ends leases, together with their keys, lock claims, and instances. If a lease belongs to an agent, the agent's machine is
  * marked as away. No lease may be listed twice.
+ * @param cause - `release` is a request of the caller, who may or may not hold the lease. `removal` is never one of the holder.
  */
-export function endLeases(context: Context, leases: readonly Lease[], isExpiry: boolean): void {
+export function endLeases(context: Context, leases: readonly Lease[], cause: Cause): void {
   const { state, events } = context;
-  for (const lease of leases) releaseKeysAndLocks(context, lease, isExpiry);
+  const isExpiry = cause === "expiry";
+  for (const lease of leases) releaseKeysAndLocks(context, lease, cause);
   const instances = leases.flatMap(({ id }) => state.services.ofLease(id));
   deleteInstances(
     context,
@@ -86,19 +93,27 @@ export function endLeases(context: Context, leases: readonly Lease[], isExpiry: 
   }
 }
 
-function releaseKeysAndLocks(context: Context, lease: Lease, isExpiry: boolean): void {
+function releaseKeysAndLocks(context: Context, lease: Lease, cause: Cause): void {
   const { state } = context;
   const { id, keepsKeys, lockDelayMs } = lease;
   for (const key of state.leasedKeys.of(id).sort(compareText)) {
     if (keepsKeys) {
       const { lease: _ended, ...record } = state.keys.get(key)!;
       putKey({ ...context, viaConsul: record.viaConsul }, record);
-    } else deleteKeys(context, [key], isExpiry);
+    } else deleteKeys(context, [key], cause === "expiry");
     if (lockDelayMs) lockChanged(context, key, state.locks.delay(key, state.logTimeMs + lockDelayMs, lease.owner));
   }
   for (const name of state.locks.ofLease(id).sort(compareText)) {
-    lockChanged(context, name, state.locks.release(name, id, state, isExpiry) ?? null);
+    lockChanged(context, name, state.locks.release(name, id, state, mayStillWork(context, lease, cause)) ?? null);
   }
+}
+
+/** True if the holder of a lease has not ended it itself, so that it needs the delays of its locks to stop its work. */
+function mayStillWork({ state, caller }: Context, { owner = ANONYMOUS }: Lease, cause: Cause): boolean {
+  if (cause === "expiry") return true;
+  if (stateVersionOf(state.membership) < KEPT_DELAY_VERSION) return false;
+  // A program that has taken a lock without a token can release it with one.
+  return cause === "removal" || (owner !== ANONYMOUS && caller !== undefined && caller !== owner);
 }
 
 /** Returns how many things depend on a lease: keys, service instances, and locks that the lease holds or waits for. */
@@ -114,7 +129,7 @@ export function endUnusedLeases(context: Context): void {
   if (vacatedLeases.size === 0) return;
   for (const id of [...vacatedLeases].sort((a, b) => a - b)) {
     const lease = leases.get(id);
-    if (lease?.isImplicit && dependentCount(context.state, id) === 0) endLeases(context, [lease], false);
+    if (lease?.isImplicit && dependentCount(context.state, id) === 0) endLeases(context, [lease], "release");
   }
   vacatedLeases.clear();
 }

@@ -124,6 +124,12 @@ export class Locks {
     return this.#put(untilMs > lock.delayedUntilMs ? delayed(lock, untilMs, owner) : lock)!;
   }
 
+  /** Lets the delay of a lock count for no owner, and end no later than at the log time `untilMs`. */
+  disownDelay(name: string, untilMs: number): Lock {
+    const lock = this.get(name)!;
+    return this.#put(delayed(lock, Math.min(lock.delayedUntilMs, untilMs), undefined))!;
+  }
+
   /**
    * Ends the period in which a lock is not granted (its lock delay), and grants the lock to the first waiting lease, if any.
    * @returns the changed lock, or null if it no longer exists, as in {@link release}.

@@ -1,12 +1,12 @@
 import { compareText } from "@dister/model/collections";
 import { instanceKey } from "@dister/model/services";
 import { type Lease, LIMITS } from "@dister/types";
-import type { OwnerRemoveCommand } from "@dister/types/internal";
+import { type OwnerRemoveCommand, stateVersionOf } from "@dister/types/internal";
 import { list, struct } from "../codec/composite.ts";
 import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
 import { KEY, NAME } from "../core/fields.ts";
 import { deleteKeys } from "../keys/key-changes.ts";
-import { dependentCount, endLeases, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
+import { dependentCount, endLeases, KEPT_DELAY_VERSION, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
 import { deleteMachine } from "../machines/commands.ts";
 import type { RequestIds } from "../requests/request-ids.ts";
 import { deleteInstances, deleteServices } from "../services/apply-services.ts";
@@ -22,6 +22,8 @@ type Context = ApplyContext<OwnersState>;
 const STEP_RECORDS = 1_000;
 /** How many machines one command removes. The number is low, because each machine's instances are removed with it. */
 const STEP_MACHINES = 20;
+/** How long the delays of a removed owner still last. Its programs get time to stop, but it cannot block a lock for a day. */
+const DELAY_MS_MAX = 60_000;
 
 /**
  * The steps that remove an owner's records. Each step removes one batch, and returns 0 if it found nothing. The order matters,
@@ -30,7 +32,7 @@ const STEP_MACHINES = 20;
 const STEPS = [
   ({ state }: Context, owner: string) => handOverServices(state, owner),
   endSomeLeases,
-  endSomeDelays,
+  shortenSomeDelays,
   deleteSomeInstances,
   deleteSomeMachines,
   deleteSomeServices,
@@ -62,14 +64,18 @@ function endSomeLeases(context: Context, owner: string): number {
     if (records > STEP_RECORDS && ended.length > 0) break;
     ended.push(lease);
   }
-  endLeases(context, ended, false);
+  endLeases(context, ended, "removal");
   return ended.length;
 }
 
-function endSomeDelays(context: Context, owner: string): number {
+function shortenSomeDelays(context: Context, owner: string): number {
   const { state } = context;
   const names = state.locks.delayedBy(owner).sort(compareText).slice(0, STEP_RECORDS);
-  for (const name of names) lockChanged(context, name, state.locks.endDelay(name, state));
+  const isKept = stateVersionOf(state.membership) >= KEPT_DELAY_VERSION;
+  for (const name of names) {
+    const lock = isKept ? state.locks.disownDelay(name, state.logTimeMs + DELAY_MS_MAX) : state.locks.endDelay(name, state);
+    lockChanged(context, name, lock);
+  }
   return names.length;
 }
 

@@ -74,8 +74,7 @@ export class NodeFileSystem implements FileSystem {
   readonly #takeLock: (path: string) => () => void;
 
   /**
-   * @param options.lock - locks a file and returns the function that unlocks it. The default identifies the owner by process id, so it
-   *   does not work between containers.
+   * @param options.lock - locks a file and returns the function that unlocks it. The default takes a lock of the kernel.
    */
   constructor(options: { readonly lock?: (path: string) => () => void } = {}, ...surplus: undefined[]) {
     checkNoSurplus(surplus);

@@ -1,12 +1,15 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasProc } from "@dister/testing/internal";
+import { Child, hasProc } from "@dister/testing/internal";
 import { isDisterError } from "@dister/types";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { bootId } from "@dister/types/internal/platform";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { takeLock } from "./process-lock.ts";
+
+const IN_CONTAINER = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"];
+const HAS_CONTAINERS = spawnSync(IN_CONTAINER[0]!, [...IN_CONTAINER.slice(1), "true"]).status === 0;
 
 let directory = "";
 let path = "";
@@ -18,72 +21,83 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true }));
 
-function ownerOf(run: () => unknown): unknown {
+/** The process id in the error; undefined if the lock was free. */
+function holder(): unknown {
   try {
-    run();
+    takeLock(path)();
   } catch (error) {
     return isDisterError(error, "DISTER_ERR_LOCKED") ? error.details["pid"] : error;
   }
   return undefined;
 }
 
-describe("takeLock", () => {
-  test("a locked file is rejected with the process id of its owner, and removed on release", () => {
-    const release = takeLock(path);
-    expect(ownerOf(() => takeLock(path))).toBe(process.pid);
-    expect(readdirSync(directory)).toEqual(["lock"]);
-    release();
-    expect(readdirSync(directory)).toEqual([]);
-    takeLock(path)();
-  });
+/** Only `/proc` names the holder of a lock. */
+const shownPid = ({ pid }: { pid?: number | undefined }) => (hasProc() ? pid : 0);
 
-  test.runIf(hasProc())("the lock of another process is taken over only after that process ends", async () => {
-    const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], { stdio: "ignore" });
-    const ended = once(child, "exit");
-    await once(child, "spawn");
-    const release = takeLock(path);
-    // Writes the lock file of the child: its process id and start time.
-    const [, , boot] = readFileSync(path, "utf8").trim().split(" ");
-    release();
-    const stat = readFileSync(`/proc/${child.pid}/stat`, "latin1");
-    const start = stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];
-    writeFileSync(path, `${child.pid} ${start} ${boot}\n`);
-    expect(ownerOf(() => takeLock(path))).toBe(child.pid);
-    child.kill("SIGKILL");
-    await ended;
-    takeLock(path)();
-  });
-
-  test("a lock with a reused process id, with another boot id, or without contents is taken over", () => {
-    const release = takeLock(path);
-    const [pid, start, boot] = readFileSync(path, "utf8").trim().split(" ");
-    release();
-    for (const stale of [`${pid} 1 ${boot}\n`, `${pid} ${start} another-boot\n`, "", "nonsense\n"]) {
-      writeFileSync(path, stale);
-      takeLock(path)();
-      expect(readdirSync(directory)).toEqual([]);
+/** Starts a process that tries to take the lock, and resolves with `locked` or the code of its error. */
+async function contender(within: readonly string[] = []) {
+  const program = `
+    import { takeLock } from ${JSON.stringify(new URL("./process-lock.ts", import.meta.url).href)};
+    try {
+      globalThis.release = takeLock(process.argv[1]);
+      console.log("locked");
+    } catch (error) {
+      console.log(error.code);
     }
-  });
+    setInterval(() => {}, 1000);`;
+  const node = [process.execPath, "--conditions=@dister/source", "--input-type=module"];
+  const child = new Child([...within, ...node, "-e", program, path]);
+  onTestFinished(async () => void (await child.signal("SIGKILL")));
+  const [outcome] = await child.prints(/locked|DISTER_ERR_\w+/);
+  return { child, outcome };
+}
 
-  test("an interrupted takeover does not block the next one", () => {
-    writeFileSync(path, "999999999 1 another-boot\n");
-    writeFileSync(`${path}.takeover`, "999999998 1 another-boot\n");
-    takeLock(path)();
-    expect(readdirSync(directory)).toEqual([]);
-  });
-
-  test("a takeover in progress blocks a second one", () => {
-    const guard = takeLock(`${path}.takeover`);
-    writeFileSync(path, "999999999 1 another-boot\n");
-    expect(ownerOf(() => takeLock(path))).toBe(process.pid);
-    expect(readFileSync(path, "utf8")).toContain("999999999");
-    guard();
-  });
-
-  test("a release does not remove the lock of another process", () => {
+describe("takeLock", () => {
+  test("a locked file is rejected with the process id of its owner, until its release", () => {
     const release = takeLock(path);
-    writeFileSync(path, "1 1 1\n");
+    expect(holder()).toBe(shownPid(process));
+    expect(readdirSync(directory)).toEqual(["lock"]);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
     release();
-    expect(readFileSync(path, "utf8")).toBe("1 1 1\n");
+    release();
+    expect(holder()).toBeUndefined();
+  });
+
+  test("the lock of another process is taken over only after that process ends", async () => {
+    const { child } = await contender();
+    expect(holder()).toBe(shownPid(child));
+    await child.signal("SIGKILL");
+    expect(holder()).toBeUndefined();
+  });
+
+  test("a refusal in the holder's own process does not release the lock", async () => {
+    onTestFinished(takeLock(path));
+    expect(holder()).toBeDefined();
+    expect((await contender()).outcome).toBe("DISTER_ERR_LOCKED");
+  });
+
+  test.runIf(HAS_CONTAINERS)("a process in another container is refused", async () => {
+    onTestFinished(takeLock(path));
+    expect((await contender(IN_CONTAINER)).outcome).toBe("DISTER_ERR_LOCKED");
+  });
+});
+
+describe.runIf(hasProc())("the lock file of 0.6.0", () => {
+  function startTime(): string | undefined {
+    const stat = readFileSync("/proc/self/stat", "latin1");
+    return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];
+  }
+
+  test("is respected while its process runs", () => {
+    writeFileSync(path, `${process.pid} ${startTime()} ${bootId()}\n`);
+    expect(holder()).toBe(process.pid);
+  });
+
+  test("is taken over with a dead or reused process id, with another boot id, or with other contents", () => {
+    const [pid, start, boot] = [process.pid, startTime(), bootId()];
+    for (const stale of [`999999999 1 ${boot}\n`, `${pid} 1 ${boot}\n`, `${pid} ${start} another\n`, "nonsense\n"]) {
+      writeFileSync(path, stale);
+      expect(holder(), stale).toBeUndefined();
+    }
   });
 });

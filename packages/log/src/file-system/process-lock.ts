@@ -1,97 +1,46 @@
-import { linkSync, readFileSync, renameSync, unlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, statSync, truncateSync } from "node:fs";
+import { resolve } from "node:path";
 import { DisterError } from "@dister/types";
+import { takeKernelLock } from "@dister/types/internal/files";
 import { bootId } from "@dister/types/internal/platform";
 
-const ATTEMPTS_MAX = 100;
+const SQLITE_BUSY = 5;
 
 /**
- * Takes a lock file. It contains the process id, the start time of the process, and the boot id of the machine, because process
- * ids are reused. The file is written under another name and linked, so it is never incomplete. The lock of a dead process
- * is taken over, by one process at a time.
- * @returns the function that releases the lock.
+ * Takes a lock of the kernel on a file, through the SQLite of Node.js, which has no other way to lock a file.
+ * @returns the function that releases the lock; keep a reference to it while the lock is needed.
  * @throws DisterError `DISTER_ERR_LOCKED`; or a plain system error.
  */
 export function takeLock(path: string): () => void {
-  const content = `${process.pid} ${startOf(process.pid)} ${bootId() ?? "-"}\n`;
-  const own = unusedName(path, content);
+  if (statSync(path, { throwIfNoEntry: false })?.size) takeOverFormerLock(path);
+  return takeKernelLock(path, begin);
+}
+
+function begin(path: string): (() => void) | undefined {
+  // A node brings its own lock, and does not spend memory on this module.
+  const { DatabaseSync } = process.getBuiltinModule("node:sqlite");
+  // SQLite would read a relative path that starts with `file:` as a URI.
+  const database = new DatabaseSync(resolve(path));
+  const close = (): void => database[Symbol.dispose]();
   try {
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      if (linked(own, path)) return () => release(path, content);
-      const seen = contentOf(path);
-      if (seen !== undefined) removeStale(path, own, seen);
-    }
-    throw new DisterError("DISTER_ERR_LOCKED", { path, pid: 0 });
-  } finally {
-    unlinkSync(own);
+    // Without any write or journal this works on a full disk and leaves no files.
+    database.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
+    return close;
+  } catch (error) {
+    close();
+    if ((error as { errcode?: number }).errcode === SQLITE_BUSY) return undefined;
+    throw error;
   }
 }
 
-/**
- * Removes the lock file of a dead process. A second lock file guards this step, so that two processes cannot both take over, one
- * removing the other's new lock.
- */
-function removeStale(path: string, own: string, seen: string): void {
-  refuseIfHeld(path, seen);
-  const guard = `${path}.takeover`;
-  if (!linked(own, guard)) {
-    const takeover = contentOf(guard);
-    if (takeover === undefined) return;
-    refuseIfHeld(path, takeover);
-    // A process died during its takeover.
-    const aside = `${own}.stale`;
-    renameSync(guard, aside);
-    unlinkSync(aside);
-    return;
-  }
-  try {
-    if (contentOf(path) === seen) unlinkSync(path);
-  } finally {
-    unlinkSync(guard);
-  }
-}
-
-function refuseIfHeld(path: string, content: string): void {
-  const [pid, start, boot] = content.trim().split(" ");
+/** Empties the lock file of 0.6.0, unless its process still runs. The file has that process's id, start time, and boot id. */
+function takeOverFormerLock(path: string): void {
+  const [pid, start, boot] = readFileSync(path, "utf8").trim().split(" ");
   const holder = Number(pid);
-  // A power loss can leave an empty lock file.
-  if (!Number.isSafeInteger(holder) || holder <= 0 || boot === undefined) return;
-  if (boot !== (bootId() ?? "-") || !isAlive(holder) || startOf(holder) !== start) return;
-  throw new DisterError("DISTER_ERR_LOCKED", { path, pid: holder });
-}
-
-function release(path: string, content: string): void {
-  if (contentOf(path) === content) unlinkSync(path);
-}
-
-function unusedName(path: string, content: string): string {
-  for (let attempt = 0; ; attempt++) {
-    const name = `${path}.${process.pid}.${attempt}`;
-    try {
-      writeFileSync(name, content, { flag: "wx", mode: 0o600 });
-      return name;
-    } catch (error) {
-      if (!hasCode(error, "EEXIST") || attempt >= ATTEMPTS_MAX) throw error;
-    }
+  if (holder > 0 && boot === (bootId() ?? "-") && isAlive(holder) && startOf(holder) === start) {
+    throw new DisterError("DISTER_ERR_LOCKED", { path, pid: holder });
   }
-}
-
-function linked(from: string, to: string): boolean {
-  try {
-    linkSync(from, to);
-    return true;
-  } catch (error) {
-    if (hasCode(error, "EEXIST")) return false;
-    throw error;
-  }
-}
-
-function contentOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+  truncateSync(path);
 }
 
 function isAlive(pid: number): boolean {
@@ -99,7 +48,7 @@ function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return !hasCode(error, "ESRCH");
+    return (error as NodeJS.ErrnoException).code === "EPERM";
   }
 }
 
@@ -112,9 +61,4 @@ function startOf(pid: number): string {
   } catch {
     return "-";
   }
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  // Under Jest, the errors of Node.js are not instances of `Error`.
-  return (error as NodeJS.ErrnoException).code === code;
 }

@@ -1,9 +1,7 @@
 // Lets the offline commands work on the node that is installed as a service, as messages name them: without options, and as root.
 
-import { spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { DisterError } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { ConfigSources } from "../config/config.ts";
 import { dataDirectories } from "./data-directories.ts";
@@ -19,14 +17,15 @@ export function meansInstalledNode({ cfg, env, flags }: ConfigSources, exists: (
   return !["dister.json", directory, restoring, recovering].some((path) => exists(path)) && exists(INSTALLED_CONFIG);
 }
 
-/** Gives the files that root has written to the owner of `SavePath`, because the node runs as that user. */
-export function handOverData(savePath: string): void {
-  const path = resolve(dataDirectories(savePath).directory);
-  if (process.getuid?.() !== 0 || !existsSync(path)) return;
+/**
+ * If this process runs as root, it becomes the owner of `SavePath` for good, because the node runs as that user. The node can then
+ * use all new files, and a link that its user has planted leads to nothing that only root may change.
+ */
+export function becomeOwnerOf(savePath: string): void {
+  if (process.getuid?.() !== 0 || !existsSync(savePath)) return;
   const { uid, gid } = statSync(savePath);
   if (uid === 0) return;
-  // Unlike a walk by path, chown cannot be led out of the directory by a link that its owner plants meanwhile.
-  const { status, error, stderr } = spawnSync("chown", ["-RP", `${uid}:${gid}`, path], { encoding: "utf8" });
-  if (status === 0) return;
-  throw new DisterError("DISTER_ERR_DISK", { operation: "chown", path, reason: error?.message ?? stderr.trim() });
+  process.setgroups!([]);
+  process.setgid!(gid);
+  process.setuid!(uid);
 }

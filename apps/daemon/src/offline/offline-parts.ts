@@ -1,4 +1,4 @@
-import { createReadStream, rmSync } from "node:fs";
+import { createReadStream, openSync, read, rmSync } from "node:fs";
 import { type DiskLog, type LogIdentity, type LogTuning, NodeFileSystem, openLog } from "@dister/log";
 import { openStore, type Store, takeFileLock } from "@dister/store";
 import { DisterError, type FileSystem, NO_LOGGER, type Rng } from "@dister/types";
@@ -42,9 +42,20 @@ function removeTree(path: string): void {
   onDisk("remove", path, () => rmSync(path, { recursive: true, force: true }));
 }
 
-async function* readFile(path: string): AsyncGenerator<Uint8Array> {
+/**
+ * Opens a file with the present rights of the process, and keeps it open until the process ends.
+ * @returns a function that streams the file from its start.
+ */
+export function openNow(path: string): () => AsyncIterable<Uint8Array> {
+  const fd = onDisk("read", path, () => openSync(path, "r"));
+  // A stream closes its descriptor when its reader stops early, even without `autoClose`.
+  const fs = { read, close: (_fd: number, done: () => void) => done() };
+  return () => readFile(path, { fd, fs, start: 0 });
+}
+
+async function* readFile(path: string, opened = {}): AsyncGenerator<Uint8Array> {
   try {
-    yield* createReadStream(path, { highWaterMark: READ_BYTES }) as AsyncIterable<Buffer>;
+    yield* createReadStream(path, { ...opened, highWaterMark: READ_BYTES }) as AsyncIterable<Buffer>;
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (code === undefined) throw cause;

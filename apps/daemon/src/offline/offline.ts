@@ -7,8 +7,8 @@ import { assertNoDash, loadConfig } from "../config/config.ts";
 import { withSecretFiles } from "../config/secrets.ts";
 import { backupKeys } from "./backup-keys.ts";
 import { isDamage } from "./damaged-start.ts";
-import { handOverData, INSTALLED_CONFIG, meansInstalledNode } from "./installed-node.ts";
-import { offlineParts } from "./offline-parts.ts";
+import { becomeOwnerOf, INSTALLED_CONFIG, meansInstalledNode } from "./installed-node.ts";
+import { offlineParts, openNow } from "./offline-parts.ts";
 import { assertNoCluster } from "./old-cluster.ts";
 import { recover } from "./recover.ts";
 import { reset } from "./reset.ts";
@@ -55,11 +55,13 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     }
     if (isEmpty) terminal.print(["the backup has no matching keys"]);
   },
-  restore: onNode(async (line, terminal, config) => {
+  async restore(line, terminal) {
     const from = backupOf(line);
+    const parts = { ...offlineParts(), readFile: openNow(from) };
+    const config = enterNode(line);
     const otherGroup = line.options.has("othergroup");
     const withoutPasswords = line.options.has("withoutpasswords");
-    const restored = await restore(offlineParts(), {
+    const restored = await restore(parts, {
       from,
       config,
       otherGroup,
@@ -72,8 +74,9 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       { ...cluster, logId: head.logId, keys: head.keys, services: head.services },
       restoredLines(restored),
     );
-  }),
-  recover: onNode(async (line, terminal, config) => {
+  },
+  async recover(line, terminal) {
+    const config = enterNode(line);
     const done = await recover(offlineParts(), {
       config,
       acceptDamage: line.options.has("acceptdamage"),
@@ -85,8 +88,9 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       },
     });
     terminal.reply(done, recoveredLines(done));
-  }),
-  reset: onNode(async (line, terminal, config) => {
+  },
+  async reset(line, terminal) {
+    const config = enterNode(line);
     const remove = line.options.has("delete");
     const done = await reset(offlineParts(), {
       savePath: config.SavePath,
@@ -97,13 +101,13 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       },
     });
     terminal.reply(done, resetDoneLines(done));
-  }),
-  "token-reset": onNode(async (_line, terminal, config) => {
+  },
+  async "token-reset"(line, terminal) {
     restrictOutput();
-    const token = resetToken(offlineParts(), config.SavePath);
+    const token = resetToken(offlineParts(), enterNode(line).SavePath);
     terminal.print([`created token ${token.id}; it becomes valid once this node runs again and has a leader`]);
     terminal.reply(token, [token.secret]);
-  }),
+  },
 };
 
 function backupOf({ options }: CommandLine): string {
@@ -124,20 +128,14 @@ function aboveOf({ options }: CommandLine): LogId | undefined {
   throw new DisterError("DISTER_ERR_CONFIG", { key: "--above", got: JSON.stringify(above), allowed: "a log id" });
 }
 
-/** Returns a command that loads the configuration like a node, so that it uses the same data directory. */
-function onNode(run: (line: CommandLine, terminal: Terminal, config: Config) => Promise<void>): Run {
-  return async (line, terminal) => {
-    const sources = { cfg: line.options.get("cfg"), env: process.env, flags: line.config };
-    const isInstalled = meansInstalledNode(sources, existsSync);
-    const config = withSecretFiles(
-      loadConfig(isInstalled ? { ...sources, cfg: INSTALLED_CONFIG } : sources),
-      NO_LOGGER,
-    );
-    try {
-      await run(line, terminal, config);
-    } finally {
-      // Even a command that was canceled has opened the log and the database, which can create files.
-      if (isInstalled) handOverData(config.SavePath);
-    }
-  };
+/**
+ * Loads the configuration like a node, so that a command uses the same data directory. For the installed node, root then becomes the
+ * node's user, so the command must open the caller's own files before.
+ */
+function enterNode(line: CommandLine): Config {
+  const sources = { cfg: line.options.get("cfg"), env: process.env, flags: line.config };
+  const isInstalled = meansInstalledNode(sources, existsSync);
+  const config = withSecretFiles(loadConfig(isInstalled ? { ...sources, cfg: INSTALLED_CONFIG } : sources), NO_LOGGER);
+  if (isInstalled) becomeOwnerOf(config.SavePath);
+  return config;
 }

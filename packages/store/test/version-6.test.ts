@@ -144,6 +144,12 @@ describe("the delay of a lock", () => {
     expect(isGranted(store)).toBe(true);
   });
 
+  test("begins after the TTL if its owner is removed, because a holder without a valid token hears nothing", async () => {
+    const { store } = await contended({});
+    await run(store, "bob", { type: "ownerRemove", owner: "alice", keys: [] });
+    expect(store.lock("l")!.delayedUntilMs).toBe(store.logTimeMs() + 1_000 + 6_000);
+  });
+
   test("lasts at most a minute after the removal of its owner, and counts for nobody", async () => {
     const { store } = await contended({ delayMs: 86_400_000 });
     await removeOwner(store, "alice", []);

@@ -72,7 +72,7 @@ function withDeadline(lease: Lease, logTimeMs: number): Lease {
 /**
  * Ends leases, together with their keys, lock claims, and instances. If a lease belongs to an agent, the agent's machine is
  * marked as away. No lease may be listed twice.
- * @param cause - `release` is a request of the caller, who may or may not hold the lease. `removal` is never one of the holder.
+ * @param cause - `release` is a request of the caller, who may or may not hold the lease. `removal` is that of the lease's owner.
  */
 export function endLeases(context: Context, leases: readonly Lease[], cause: Cause): void {
   const { state, events } = context;
@@ -104,16 +104,19 @@ function releaseKeysAndLocks(context: Context, lease: Lease, cause: Cause): void
     if (lockDelayMs) lockChanged(context, key, state.locks.delay(key, state.logTimeMs + lockDelayMs, lease.owner));
   }
   for (const name of state.locks.ofLease(id).sort(compareText)) {
-    lockChanged(context, name, state.locks.release(name, id, state, mayStillWork(context, lease, cause)) ?? null);
+    const waitMs = waitBeforeDelay(context, lease, cause);
+    lockChanged(context, name, state.locks.release(name, id, state, waitMs !== undefined, waitMs) ?? null);
   }
 }
 
-/** True if the holder of a lease has not ended it itself, so that it needs the delays of its locks to stop its work. */
-function mayStillWork({ state, caller }: Context, { owner = ANONYMOUS }: Lease, cause: Cause): boolean {
-  if (cause === "expiry") return true;
-  if (stateVersionOf(state.membership) < KEPT_DELAY_VERSION) return false;
+/** Returns when the delays of a lease's locks start, in milliseconds from now; undefined if the holder itself has ended the lease. */
+function waitBeforeDelay({ state, caller }: Context, { owner = ANONYMOUS, ttlMs }: Lease, cause: Cause) {
+  if (cause === "expiry") return 0;
+  if (stateVersionOf(state.membership) < KEPT_DELAY_VERSION) return undefined;
+  // A holder whose token was revoked cannot learn of the removal, and stops only when its TTL has passed.
+  if (cause === "removal") return ttlMs;
   // A program that has taken a lock without a token can release it with one.
-  return cause === "removal" || (owner !== ANONYMOUS && caller !== undefined && caller !== owner);
+  return owner !== ANONYMOUS && caller !== undefined && caller !== owner ? 0 : undefined;
 }
 
 /** Returns how many things depend on a lease: keys, service instances, and locks that the lease holds or waits for. */

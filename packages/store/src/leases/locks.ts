@@ -105,9 +105,10 @@ export class Locks {
   /**
    * Removes the claim of a lease, and grants the lock to the next claim unless the lock is delayed.
    * @param isForced - true if an expiry or an operator removes the claim. If the claim held the lock, its delay then starts.
+   * @param waitMs - is added to that delay.
    * @returns the changed lock; null if the lock no longer exists; undefined if the lease had no claim.
    */
-  release(name: string, lease: LeaseId, now: Timestamp, isForced = false): Lock | null | undefined {
+  release(name: string, lease: LeaseId, now: Timestamp, isForced = false, waitMs = 0): Lock | null | undefined {
     const lock = this.get(name);
     const claim = lock?.claims.find((one) => one.lease === lease);
     if (lock === undefined || claim === undefined) return undefined;
@@ -115,7 +116,7 @@ export class Locks {
     const rest = { ...lock, claims: lock.claims.filter((one) => one !== claim) };
     const isDelayed = isForced && claim.token > 0 && claim.delayMs > 0;
     const { owner } = this.#leases.get(lease)!;
-    return this.#put(granted(isDelayed ? delayed(rest, now.logTimeMs + claim.delayMs, owner) : rest, now));
+    return this.#put(granted(isDelayed ? delayed(rest, now.logTimeMs + waitMs + claim.delayMs, owner) : rest, now));
   }
 
   /** Keeps a lock from being granted to a new holder before the log time `untilMs`. A current holder keeps the lock. */

@@ -92,7 +92,7 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
 export function deleteMachine(context: Context, machine: Machine | undefined): number {
   if (machine === undefined) return 0;
   removeMachine(context, machine);
-  if (machine.lease !== undefined) endLeases(context, [context.state.leases.get(machine.lease)!], "removal");
+  if (machine.lease !== undefined) endLeases(context, [context.state.leases.get(machine.lease)!], "release");
   return 1;
 }
 

@@ -1,7 +1,17 @@
 // The commands that root runs on the stopped node of a machine, whose data belongs to another user.
 
 import { spawnSync } from "node:child_process";
-import { chmodSync, chownSync, cpSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { startTestNode } from "@dister/daemon/testing";
 import { Child } from "@dister/testing/internal";
@@ -29,7 +39,8 @@ describe.skipIf(!CAN_MOUNT)("root, on the installed node", () => {
     site = new Site();
     chmodSync(site.directory, 0o755);
     // The checkout may lie where only root can read it.
-    for (const name of ["bin", "dist", "package.json"]) cpSync(join(MAIN, "../..", name), inSite(name), { recursive: true });
+    for (const name of ["bin", "dist", "package.json"])
+      cpSync(join(MAIN, "../..", name), inSite(name), { recursive: true });
     for (const name of ["etc/dister", "root", "data"]) mkdirSync(inSite(name), { recursive: true, mode: 0o700 });
     chownSync(inSite("data"), OTHER_UID, OTHER_UID);
     writeFileSync(inSite("etc/dister/dister.json"), JSON.stringify({ SavePath: inSite("data") }));
@@ -57,7 +68,8 @@ describe.skipIf(!CAN_MOUNT)("root, on the installed node", () => {
     [RESTORE, "dister.db.restoring"],
   ])("changes nothing of root's with %s, if %s is a link", async (command, link) => {
     cpSync(inSite("data/dister.db"), inSite("root/own"), { recursive: true });
-    for (const path of ["root/own/lock", "root/own/log/lock", "data/dister.db"]) rmSync(inSite(path), { recursive: true });
+    for (const path of ["root/own/lock", "root/own/log/lock", "data/dister.db"])
+      rmSync(inSite(path), { recursive: true });
     symlinkSync(inSite("root/own"), inSite(`data/${link}`));
     const before = filesOf("root/own");
     await asRoot(command);

@@ -105,7 +105,7 @@ function releaseKeysAndLocks(context: Context, lease: Lease, cause: Cause): void
   }
   for (const name of state.locks.ofLease(id).sort(compareText)) {
     const waitMs = waitBeforeDelay(context, lease, cause);
-    lockChanged(context, name, state.locks.release(name, id, state, waitMs !== undefined, waitMs) ?? null);
+    lockChanged(context, name, state.locks.release(name, id, state, waitMs) ?? null);
   }
 }
 

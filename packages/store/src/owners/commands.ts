@@ -6,7 +6,13 @@ import { list, struct } from "../codec/composite.ts";
 import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
 import { KEY, NAME } from "../core/fields.ts";
 import { deleteKeys } from "../keys/key-changes.ts";
-import { dependentCount, endLeases, KEPT_DELAY_VERSION, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
+import {
+  dependentCount,
+  endLeases,
+  KEPT_DELAY_VERSION,
+  type LeasesState,
+  lockChanged,
+} from "../leases/lease-changes.ts";
 import { deleteMachine } from "../machines/commands.ts";
 import type { RequestIds } from "../requests/request-ids.ts";
 import { deleteInstances, deleteServices } from "../services/apply-services.ts";
@@ -73,7 +79,9 @@ function shortenSomeDelays(context: Context, owner: string): number {
   const names = state.locks.delayedBy(owner).sort(compareText).slice(0, STEP_RECORDS);
   const isKept = stateVersionOf(state.membership) >= KEPT_DELAY_VERSION;
   for (const name of names) {
-    const lock = isKept ? state.locks.disownDelay(name, state.logTimeMs + DELAY_MS_MAX) : state.locks.endDelay(name, state);
+    const lock = isKept
+      ? state.locks.disownDelay(name, state.logTimeMs + DELAY_MS_MAX)
+      : state.locks.endDelay(name, state);
     lockChanged(context, name, lock);
   }
   return names.length;

@@ -79,7 +79,7 @@ function change(context: Context, operation: Exclude<TxnOperation, { type: "get"
     case "lock":
       return claim(context, withLeaseId(state, operation));
     case "unlock": {
-      const lock = state.locks.release(operation.name, operation.lease, state, operation.isForced);
+      const lock = state.locks.release(operation.name, operation.lease, state, operation.isForced ? 0 : undefined);
       if (lock !== undefined) lockChanged(context, operation.name, lock);
       return lock === undefined ? 0 : 1;
     }

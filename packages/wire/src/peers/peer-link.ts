@@ -82,6 +82,7 @@ export class PeerLink {
   /** The last handshake error, so that the same refusal is logged as a warning only once. */
   #lastRefusal: string | undefined;
   #failure: DisterError | undefined;
+  #hasBeenUp = false;
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
@@ -95,6 +96,11 @@ export class PeerLink {
   /** Why the last attempt to connect has failed; undefined if it has succeeded. */
   get failure(): DisterError | undefined {
     return this.#failure;
+  }
+
+  /** True until the first attempt to connect has succeeded or failed. */
+  get isFirstAttempt(): boolean {
+    return !this.#hasBeenUp && this.#failure === undefined;
   }
 
   /** The connection while it is open. */
@@ -186,6 +192,7 @@ export class PeerLink {
       return;
     }
     this.#state = "up";
+    this.#hasBeenUp = true;
     this.#upSince = this.#options.side.clock.nowMs();
     this.#lastRefusal = undefined;
     this.#failure = undefined;

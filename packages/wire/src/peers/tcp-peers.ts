@@ -60,6 +60,8 @@ import { Refusals } from "./refusals.ts";
  * interactive use.
  */
 const CONNECT_WAIT_MS = 500;
+/** The first connection of a process also sets up TLS, which takes longer on a busy machine. */
+const FIRST_CONNECT_WAIT_MS = 2_000;
 /** While a large frame is arriving, progress is reported at this interval, in milliseconds. */
 const PROGRESS_MS = 200;
 /** The default timeout of a call, in milliseconds. */
@@ -260,7 +262,8 @@ export class TcpPeers implements Transport, PeerRpc {
     if (peer === undefined) throw unreachable(to, "it is not configured as a peer", false);
     // Without a connection, the body is encoded after this call has returned, when the caller may have changed it.
     const bytes = peer.repl.connection === undefined ? Buffer.from(body) : body;
-    if (peer.repl.connection === undefined) await peer.repl.settled(Math.min(timeoutMs, CONNECT_WAIT_MS));
+    const waitMs = peer.repl.isFirstAttempt ? FIRST_CONNECT_WAIT_MS : CONNECT_WAIT_MS;
+    if (peer.repl.connection === undefined) await peer.repl.settled(Math.min(timeoutMs, waitMs));
     const { connection, failure } = peer.repl;
     if (connection === undefined) {
       const reason = failure === undefined ? "" : ` (${failure.details?.["reason"] ?? failure.message})`;

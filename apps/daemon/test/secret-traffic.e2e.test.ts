@@ -1,4 +1,4 @@
-import { isLocalAddress } from "@dister/testing/internal";
+import { isLocalAddress, until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { RELAY_HOST, relayedCluster } from "./relayed-cluster.ts";
 import { ask } from "./upgrade/rolling.ts";
@@ -13,8 +13,12 @@ test.runIf(await isLocalAddress(RELAY_HOST)).for([
   for (const node of [0, 1]) {
     takeTraffic();
     expect((await ask(cluster, node, "PUT /api/v1/keys/key", { value: VALUE })).status).toBeLessThan(300);
-    const traffic = takeTraffic();
-    expect(traffic.length).toBeGreaterThan(VALUE.length);
+    // While the second server has no vote, the write is acknowledged before it has reached that server.
+    let traffic = Buffer.alloc(0);
+    await until(() => {
+      traffic = Buffer.concat([traffic, takeTraffic()]);
+      return traffic.length > VALUE.length;
+    });
     expect(traffic.includes("password")).toBe(isReadable);
   }
 });

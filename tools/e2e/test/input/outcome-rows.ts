@@ -100,6 +100,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   "token rm": call("weak", ["token rm typo", 4, /no token has/], ["token rm 0123456789ABCDEF", 2, /there is no token/]),
   "token reset": offline(["token reset --SavePath=typo", 1, /there is no/]),
   "role set": call("new kv:read", ["role set new typo", 1, /invalid/]),
+  "role add": call("new observe", ["role add new typo", 1, /invalid/]),
   "role ls": call(""),
   "role rm": call("new", ["role rm typo", 2, /there is no role/]),
   "owner ls": call(""),

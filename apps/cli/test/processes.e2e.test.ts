@@ -11,7 +11,7 @@ import { Capture } from "./capture.ts";
 const NOW_MS = Date.parse("2026-12-01T12:00:00Z");
 const minutesAgo = (minutes: number): string => new Date(NOW_MS - minutes * 60_000).toISOString();
 const ABSENT =
-  "shop is absent on vm3. Start it on that machine. If it is gone for good, run `dister service rm --instance=vm3 shop`.";
+  "shop is absent on vm3. Start it on that machine. If it is gone for good, run `dister service rm shop --instance vm3`.";
 const CRASHING =
   "shop on vm2 keeps crashing. Run `dister ps shop` to see why, and `dister logs shop` for the program's output.";
 

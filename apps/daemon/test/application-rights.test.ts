@@ -366,7 +366,7 @@ describe("an installed instance that is absent", () => {
     const { status, text } = await install("second", "vm3");
     expect(status).toBe(403);
     expect(text).toContain("a token named 'first'");
-    expect(text).toContain("dister service rm --instance=vm3 blog");
+    expect(text).toContain("dister service rm blog --instance vm3");
     await admin.services.removeInstances({ name: "blog", id: "vm3" });
     expect((await install("second", "vm3")).status).toBe(200);
   });

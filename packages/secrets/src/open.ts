@@ -1,6 +1,7 @@
 // Opens the sealed values of an environment. The key files are read at each call, so a new key needs no restart.
 
 import { parseSealed, type Variables } from "@dister/model/environment";
+import { commandLine } from "@dister/model/text";
 import { keyDirectories, keyFiles, readPrivateKey } from "./private-keys.ts";
 import { environmentOf, invalid, unseal } from "./sealing.ts";
 
@@ -27,7 +28,7 @@ export async function openVariables(
     const refusal = (reason: string) => invalid(`cannot open ${name}: ${reason}`);
     const file = keyFiles(service, directories).find(({ keyId }) => keyId === sealed.keyId);
     if (file === undefined) {
-      const remedy = `Copy it with "dister keypair export ${service}" and "dister keypair import"`;
+      const remedy = `Copy it with "${commandLine("keypair export", service)}" and "dister keypair import"`;
       throw refusal(`the private key ${sealed.keyId} is not in ${directories.join(" or ")}. ${remedy}`);
     }
     const secret = await unseal(sealed.ciphertext, readPrivateKey(file));

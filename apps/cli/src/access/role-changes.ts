@@ -26,7 +26,7 @@ export async function setRole(
   const old = await roleNamed(client, role.name);
   const oldQuota = quotaTexts(old ?? {});
   const isOmitted = role.quota === undefined && oldQuota.length > 0;
-  const omissions = isOmitted ? [{ what: "quota", keep: ["--quota", oldQuota.join(",")] }] : [];
+  const omissions = isOmitted ? [{ what: "quota", keep: { quota: oldQuota.join(",") } }] : [];
   if (!force) assertNothingOmitted({ record: `the role ${role.name}`, omissions }, session);
   const result = await replaceRole(client, { old, role }, write).catch(changedMeanwhile);
   const stored = await storedRules(client, role);

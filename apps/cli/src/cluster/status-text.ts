@@ -1,5 +1,6 @@
 import {
   bytesText,
+  commandLine,
   countText,
   durationText,
   MEMBER_EVENT_TEXTS,
@@ -124,7 +125,7 @@ function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
       : `version ${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
   const removals = behind
     .filter(({ status }) => status !== "alive")
-    .map(({ id, name }) => `if ${name} is gone for good, run \`dister node rm ${id}\``);
+    .map(({ id, name }) => `if ${name} is gone for good, run \`${commandLine("node rm", id)}\``);
   return [["upgrade", [`state version ${active}`, next, ...removals].join("; ")]];
 }
 

@@ -4,6 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
+import { argumentsText } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { diskError } from "@dister/types/internal/files";
 import { repeatable } from "../session/repeatable.ts";
@@ -58,8 +59,8 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
     isKept = !isSameValue(old, await readFile(path).catch(() => old));
     throw error;
   } finally {
-    const words = ["kv", "edit", key, "--file", path, ...(message === undefined ? [] : ["-m", message])].map(quoted);
-    if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${io.command} ${words.join(" ")}\n`);
+    const command = `${io.command} kv edit ${argumentsText(key, { file: path, message })}`;
+    if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${command}\n`);
     const directory = dirname(path);
     const isTemporary = directory.startsWith(start) && dirname(directory) === dirname(start);
     if (isTemporary && !isKept) await rm(directory, { recursive: true, force: true });
@@ -153,10 +154,6 @@ function fileName(key: string, value: string): string {
     .slice(-100)
     .replace(/^\.*$/, "value");
   return name.includes(".") || jsonProblem(value) !== undefined ? name : `${name}.json`;
-}
-
-function quoted(word: string): string {
-  return /^[\w./:@-]+$/.test(word) ? word : `'${printable(word).replaceAll("'", "'\\''")}'`;
 }
 
 function failed(message: string): CommandError {

@@ -41,8 +41,9 @@ export function addLock(program: Command, session: Session): void {
     .option("--value <text>", "Text that others see next to the holder of the lock, up to 1,024 bytes")
     .addHelpText("after", examples("dister lock backup --wait 0 -- ./backup.sh --full"))
     .action((name: string, command: string[], options: LockOptions) => run({ name, command, ...options }));
-  // With `--` there are no subcommands: in `lock ls -- ./job`, `ls` is the name of a lock.
-  if (!session.argv.includes("--")) addLockSubcommands(lock, session);
+  // With `--` there are no subcommands: in `lock ls -- ./job`, `ls` is the name of a lock. Only `release` has `--if-token`.
+  const end = session.argv.indexOf("--");
+  if (end === -1 || session.argv.slice(0, end).includes("--if-token")) addLockSubcommands(lock, session);
   program
     .command("elect")
     .description("Run a command as the leader of an election; without a command, print the leader")

@@ -6,6 +6,7 @@ import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { localNodeKeyPath } from "@dister/model/access";
+import { argumentsText, shownWord } from "@dister/model/text";
 import { DisterError, type Ports } from "@dister/types";
 import { DEFAULT_PORTS, FIRST_TOKEN_FILE, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
@@ -96,7 +97,7 @@ export class Machine {
   /** The variables that a client needs to find and verify this node, as `NAME=value`. */
   get clientVariables(): string[] {
     const url = this.api === `127.0.0.1:${DEFAULT_PORTS.api}` ? [] : [`DISTER_URL=https://${this.api}`];
-    return this.isSystem ? url : [...url, `DISTER_CA_FILE=${this.paths.publicKey}`];
+    return this.isSystem ? url : [...url, `DISTER_CA_FILE=${shownWord(this.paths.publicKey)}`];
   }
 
   /** Writes the public key by which clients recognize the node. The key stays when its certificate or the CA is replaced. */
@@ -134,7 +135,7 @@ export class Machine {
       throw setupError(`the host name ${this.name} is not a valid node name: choose one with --name`);
     if (exists(old))
       throw setupError(
-        `${old} contains the data of an earlier node: move it aside with dister node reset --SavePath=${data}`,
+        `${old} contains the data of an earlier node: move it aside with dister node reset --SavePath=${shownWord(data)}`,
       );
     if (this.address !== undefined) await assertOwn(this.address);
     const listen = this.#listenHost(role, serverHost);
@@ -218,7 +219,7 @@ export class Machine {
 
   /** What a command in a message needs after its name to mean this node. */
   get dirOption(): string {
-    return this.isSystem ? "" : ` --dir ${this.paths.configDirectory}`;
+    return this.isSystem ? "" : ` ${argumentsText({ dir: this.paths.configDirectory })}`;
   }
 
   /** Returns the error for a node that its cluster no longer accepts. */

@@ -2,7 +2,7 @@
 
 import type { CheckDefinition, Client, Instance, InstanceDefinition } from "@dister/client";
 import { withoutField } from "@dister/client/internal";
-import { commandLine, formatDuration } from "@dister/model/text";
+import { type CommandOptions, commandLine, formatDuration } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { CHECK_TYPE_NAMES, CHECK_TYPES, joinMeta, joinTags, NO_REVISION } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
@@ -49,7 +49,10 @@ export async function addInstance(
   const oldAddress = old?.host === undefined ? address : writtenAddress(old.host, old.port ?? null);
   if (oldAddress !== address) warn(session.io, `this has replaced the instance with the same id at ${oldAddress}`);
   if (old?.state === "draining" || old?.state === "maintenance")
-    warn(session.io, `${id} stays in the state ${old.state} until "${commandLine("service drain", name, id)} --off"`);
+    warn(
+      session.io,
+      `${id} stays in the state ${old.state} until "${commandLine("service drain", name, id, { off: true })}"`,
+    );
   return replaced(result, [
     ...omissions.map(({ what }) => what),
     ...goneItems("tag", old?.tags ?? [], instance.tags),
@@ -76,12 +79,18 @@ async function registeredInstance(
 
 function omittedFields(old: Instance, instance: AddRequest["instance"]): Omission[] {
   const { weight, tags = [], meta = {} } = old;
-  const options = {
-    weight: weight === DEFAULT_WEIGHT ? [] : ["--weight", String(weight)],
-    tags: tags.length === 0 ? [] : ["--tag", joinTags(tags)],
-    meta: Object.keys(meta).length === 0 ? [] : ["--meta", joinMeta(meta)],
+  const isDefault = {
+    weight: weight === DEFAULT_WEIGHT,
+    tags: tags.length === 0,
+    meta: Object.keys(meta).length === 0,
   };
-  return omitted(old, instance, options).filter(({ keep }) => keep?.length !== 0);
+  const options = {
+    weight: { weight },
+    // The option drops the white space around a tag.
+    ...(tags.every((tag) => tag !== "" && tag === tag.trim()) && { tags: { tag: joinTags(tags) } }),
+    meta: { meta: joinMeta(meta) },
+  };
+  return omitted(old, instance, options).filter(({ what }) => Reflect.get(isDefault, what) !== true);
 }
 
 function omittedChecks({ checks }: Instance, { instance, isCheckGiven }: AddRequest): Omission[] {
@@ -89,27 +98,30 @@ function omittedChecks({ checks }: Instance, { instance, isCheckGiven }: AddRequ
   const [check] = instance.checks;
   // `--check none` asks for the removal of all checks.
   if (check === undefined) return [];
-  if (old === undefined) return isCheckGiven ? [] : [{ what: "no check", keep: ["--check", "none"] }];
+  if (old === undefined) return isCheckGiven ? [] : [{ what: "no check", keep: { check: "none" } }];
   const { type, url, ...settings } = old;
   const { intervalMs = 0, method = "", body = "", redirects, verify } = settings;
   const isHttp = (isCheckGiven ? check.type : type) === "http";
   // The stars that stand for a stored secret, in `url` and `body`, keep that secret.
   const options = {
-    intervalMs: ["--interval", formatDuration(intervalMs)],
-    ...(isHttp && { method: ["--method", method], body: ["--body", body], redirects: ["--redirects", `${redirects}`] }),
-    ...(isHttp && verify === false && { verify: ["--tls-skip-verify"] }),
+    intervalMs: { interval: formatDuration(intervalMs) },
+    ...(isHttp && { method: { method }, body: { body }, redirects: { redirects } }),
+    ...(isHttp && verify === false && { verify: { "tls-skip-verify": true } }),
   };
   const value = type === "http" ? url : ADDRESS_CHECKS.find((one) => one === type);
-  const kind = { what: `${type} check`, keep: value === undefined ? undefined : ["--check", value] };
+  const kind = { what: `${type} check`, keep: value === undefined ? undefined : { check: value } };
   return [
     ...(isCheckGiven || type === check.type ? [] : [kind]),
-    ...omitted(settings, check, options).map(({ what, keep }) => ({ what: keep?.[0] ?? `${what} of the check`, keep })),
+    ...omitted(settings, check, options).map(({ what, keep }) => ({
+      what: keep ? `--${Object.keys(keep)[0]}` : `${what} of the check`,
+      keep,
+    })),
     ...further.map((one) => ({ what: `further ${one.type} check` })),
   ];
 }
 
 /** Returns the fields that only `old` has, each with its arguments from `options`. */
-function omitted(old: object, given: object, options: Readonly<Record<string, readonly string[]>>): Omission[] {
+function omitted(old: object, given: object, options: Readonly<Record<string, CommandOptions>>): Omission[] {
   return Object.keys(old)
     .filter((field) => !OF_THE_NODE.includes(field) && Reflect.get(given, field) === undefined)
     .map((what) => ({ what, keep: options[what] }));

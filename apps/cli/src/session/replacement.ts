@@ -1,10 +1,10 @@
 // The rule for commands that replace a record from their options: an option that is left out drops nothing without `--force`.
 // Such a command writes under the condition that the record is still as it has read it.
 
-import { shellQuoted } from "@dister/model/text";
+import { argumentsText, type CommandOptions, shownWord } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
+import { CommandError, hiddenArguments } from "../terminal/failure.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import type { Session } from "./session.ts";
@@ -13,8 +13,8 @@ import type { Session } from "./session.ts";
 export interface Omission {
   /** For example, `tags`. */
   readonly what: string;
-  /** The arguments that keep the setting; undefined if no option sets it. */
-  readonly keep?: readonly string[] | undefined;
+  /** The option that keeps the setting; undefined if no option sets it. */
+  readonly keep?: CommandOptions | undefined;
 }
 
 export interface Replacement {
@@ -26,17 +26,23 @@ export interface Replacement {
 }
 
 /** @throws CommandError with the command line that keeps the omitted settings, if there are any. */
-export function assertNothingOmitted({ record, omissions, otherWay = "" }: Replacement, { io, argv }: Session): void {
+export function assertNothingOmitted({ record, omissions, otherWay = "" }: Replacement, session: Session): void {
   if (omissions.length === 0) return;
-  const words = [...argv, ...omissions.flatMap(({ keep = [] }) => keep)].map(shellQuoted);
+  const options = omissions.map(({ keep }) => keep).filter((keep) => keep !== undefined);
   const lines = [
     `${record} has settings that this command leaves out: ${omissions.map(({ what }) => what).join(", ")}. Nothing was changed.`,
-    ...(omissions.every(({ keep }) => keep !== undefined)
-      ? ["To keep them, run:", `  ${io.command} ${words.join(" ")}`]
+    ...(options.length === omissions.length
+      ? keepingLines(argumentsText(...options), session)
       : [`To keep them, ${otherWay}.`]),
     "To drop them, add --force.",
   ];
   throw new CommandError("DISTER_ERR_INVALID", lines.map(printable).join("\n"), EXIT.failed);
+}
+
+function keepingLines(options: string, { io, argv }: Session): string[] {
+  if (hiddenArguments(argv).length > 0) return ["To keep them, add these options:", `  ${options}`];
+  const end = argv.includes("--") ? argv.indexOf("--") : argv.length;
+  return ["To keep them, run:", `  ${io.command} ${argv.map(shownWord).toSpliced(end, 0, options).join(" ")}`];
 }
 
 export function isChangedMeanwhile(error: unknown): boolean {

@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import { commandLine } from "@dister/model/text";
 import { LIMITS, ROLE } from "@dister/types";
 import { DEFAULT_PORTS, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -65,7 +66,7 @@ export function addSetup(program: Command, session: Session, applications: Appli
             ...(ttl && { ttlMs: ttl }),
           });
           const uses = reusable ? "for any number of client nodes" : `once, for a ${role}`;
-          const note = `works ${uses}, until ${data.expires ?? "it is revoked"}; to revoke it: dister token rm ${data.id}`;
+          const note = `works ${uses}, until ${data.expires ?? "it is revoked"}; to revoke it: ${commandLine("token rm", data.id)}`;
           return { data, text: joinLine(data.token), note };
         }),
     );

@@ -12,6 +12,7 @@ import {
 } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
 import type { Client } from "@dister/client";
+import { shownWord } from "@dister/model/text";
 import { isDisterError, type Membership } from "@dister/types";
 import { DEFAULT_PORTS, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } from "@dister/types/internal";
 import { systemRng } from "@dister/types/system";
@@ -81,7 +82,7 @@ export async function init(options: InitOptions, io: Io, daemon: Program, applic
     `Keep a copy of the files in ${configDirectory} in a safe place. To manage the cluster from here:`,
     machine.clientVariables.length === 0
       ? `  dister status    # as root, who can read the token in ${rootToken}`
-      : [`  export DISTER_TOKEN_FILE=${rootToken}`, ...machine.clientVariables].join(" "),
+      : [`  export DISTER_TOKEN_FILE=${shownWord(rootToken)}`, ...machine.clientVariables].join(" "),
   ];
   return {
     data: { name: machine.name, url: `https://${machine.api}`, rootToken, ca, invitations },

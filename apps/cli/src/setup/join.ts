@@ -9,6 +9,7 @@ import {
   saveCredentials,
   useInvitation,
 } from "@dister/certificates";
+import { commandLine } from "@dister/model/text";
 import { DisterError, isDisterError } from "@dister/types";
 import { type RoleName, tokenIdOf } from "@dister/types/internal";
 import { exists, readText } from "../files/files.ts";
@@ -168,7 +169,7 @@ async function getCredentials(
     );
   }
   if (secrets === undefined) {
-    throw setupError(`this join began more than an hour ago: run dister node rm ${name}, and use a new token`);
+    throw setupError(`this join began more than an hour ago: run ${commandLine("node rm", name)}, and use a new token`);
   }
   if (role !== "client") await machine.write(paths.secret, secrets.Secret.join("\n"));
   await machine.write(paths.clientSecret, secrets.ClientSecret.join("\n"));

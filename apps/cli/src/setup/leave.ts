@@ -2,6 +2,7 @@
 
 import { renameSync } from "node:fs";
 import type { Client } from "@dister/client";
+import { commandLine } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/files";
@@ -53,7 +54,7 @@ export async function leave(options: LeaveOptions, io: Io, applications: Applica
   machine.report("stop the programs that you have started here yourself, or they will register again at the servers");
   const isKnown = !hasLeft && options.force === true;
   const text = isKnown
-    ? `${name} is removed here, but its cluster was not told. Unless this machine was a copy of another one, run this in the cluster: dister node rm ${name}`
+    ? `${name} is removed here, but its cluster was not told. Unless this machine was a copy of another one, run this in the cluster: ${commandLine("node rm", name)}`
     : `${name} has left its cluster`;
   const aside = suffix === undefined ? [] : asideLines(machine, suffix);
   return { data: { name, hasLeft: !isKnown, suffix: suffix ?? null }, text: [text, ...aside].join("\n") };
@@ -99,7 +100,7 @@ function explained(error: unknown, name: string): unknown {
   const remedies: Record<string, string> = {
     DISTER_ERR_MEMBERSHIP: "First add a server, or bring back those that are down.",
     DISTER_ERR_CONFLICT: "Leaving would remove the other machine from the cluster.",
-    DISTER_ERR_TOKEN: `Run dister node rm ${name} with the token of an operator, and repeat this command.`,
+    DISTER_ERR_TOKEN: `Run ${commandLine("node rm", name)} with the token of an operator, and repeat this command.`,
   };
   const lines = [
     `${name} cannot leave, and no file was deleted: ${error.message}`,

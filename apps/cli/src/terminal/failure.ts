@@ -92,12 +92,14 @@ function failureOf(error: unknown, request: RequestContext): Failure {
  * them in the place of a file or a name.
  */
 export function withoutValues(failure: Failure, argv: readonly string[]): Failure {
-  const spellings = argv
-    .map((word) => word.replace(/^--[a-z-]+=/, ""))
-    .filter((word) => isEnvironment("", word))
-    .flatMap((word) => [word, printable(word), word.replaceAll("\n", " ")]);
+  const spellings = hiddenArguments(argv).flatMap((word) => [word, printable(word), word.replaceAll("\n", " ")]);
   const hide = (text: string): string => spellings.reduce((rest, word) => rest.replaceAll(word, "(hidden)"), text);
   return { ...failure, message: hide(failure.message), text: hide(failure.text) };
+}
+
+/** Returns the arguments that {@link withoutValues} hides. */
+export function hiddenArguments(argv: readonly string[]): string[] {
+  return argv.map((word) => word.replace(/^--[a-z-]+=/, "")).filter((word) => isEnvironment("", word));
 }
 
 const CA_HINT =

@@ -1,4 +1,3 @@
-import { shellQuoted } from "@dister/model/text";
 import type { Change } from "../model/value.ts";
 
 export interface Field {
@@ -29,7 +28,3 @@ export interface Action {
 }
 
 export const MESSAGE_FIELD: Field = { label: "Message (optional)", isOptional: true };
-
-export function messageOption(message = ""): string {
-  return message && ` --message=${shellQuoted(message)}`;
-}

@@ -42,7 +42,7 @@ test("an edit compares the key, and keeps its lease and flags", async () => {
 test("an edit of bytes has base64, and writes bytes", async () => {
   const draft = { key: "k", text: "/wA=", message: "-a b", initial: Uint8Array.of(0, 255), base: shown };
   expect(saveCommand(draft, Uint8Array.of(255, 0))).toBe(
-    "printf %s '/wA=' | base64 -d | dister kv put --if-modify-index 8 --message='-a b' k -",
+    "printf '/wA=' | base64 -d | dister kv put --if-modify-index 8 --message='-a b' k -",
   );
   await save(draft, Uint8Array.of(255, 0));
   expect(set.mock.calls).toEqual([["k", Uint8Array.of(255, 0), expect.anything()]]);

@@ -1,11 +1,11 @@
 import type { KvRecord, Value } from "@dister/client";
 import { withoutField } from "@dister/client/internal";
 import { isEnvironment } from "@dister/model/environment";
-import { commandLine, countText, shellQuoted } from "@dister/model/text";
+import { commandLine, countText, putCommand } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
-import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
+import { type Action, MESSAGE_FIELD } from "./action.ts";
 
 type Content = Pick<KvRecord, "key" | "value" | "flags">;
 
@@ -16,11 +16,11 @@ export async function save({ key, message, base }: Draft, value: Value): Promise
   await compareAndSet({ ...base, key, value }, base, message);
 }
 
-export function saveCommand({ key, text, message, base }: Draft, value: Value): string {
-  const put = `kv put ${base ? `--if-modify-index ${base.modifyIndex}` : "--if-absent"}${messageOption(message)}`;
-  if (isEnvironment(key, value)) return commandLine(`${put} --file FILE`, key);
-  if (typeof value === "string" && value !== "-") return commandLine(put, key, value);
-  return `printf %s ${shellQuoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
+export function saveCommand({ key, message, base }: Draft, value: Value): string {
+  const options = { "if-modify-index": base?.modifyIndex, "if-absent": base === null, message: message || undefined };
+  return isEnvironment(key, value)
+    ? commandLine("kv put", options, { file: "FILE" }, key)
+    : putCommand(key, value, options);
 }
 
 /** Returns the action that restores an earlier value. */
@@ -35,7 +35,7 @@ export function rollBack(earlier: KvRecord, current: KvRecord | null): Action {
     fields: [MESSAGE_FIELD],
     change: { name: key, before: current?.value, after: value },
     command: ([note]) =>
-      commandLine(`kv rollback${messageOption(note && messageWith(note))}`, key, String(modifyIndex)),
+      commandLine("kv rollback", { message: note ? messageWith(note) : undefined }, key, String(modifyIndex)),
     run: ([note]) => compareAndSet(earlier, current, messageWith(note)).then(() => `Rolled back ${key}`),
   };
 }
@@ -47,14 +47,14 @@ export function deleteKey({ key, modifyIndex }: KvRecord): Action {
     effect: "You can restore the key as long as its history contains the value.",
     disabledReason: denied("kv:write", key),
     isDestructive: true,
-    command: () => commandLine(`kv rm --if-modify-index ${modifyIndex}`, key),
+    command: () => commandLine("kv rm", { "if-modify-index": modifyIndex }, key),
     run: () => client.kv.delete(key, { ifModifyIndex: modifyIndex }).then(() => `Deleted ${key}`),
   };
 }
 
 /** Counts the keys of a folder, and returns the action that deletes exactly those keys in one write. */
 export async function deleteFolder(prefix: string): Promise<Action> {
-  const command = commandLine(`kv rm --prefix=${shellQuoted(prefix)}`);
+  const command = commandLine("kv rm", { prefix });
   const keys: string[] = [];
   for await (const { key } of client.kv.list(prefix)) {
     if (keys.length === LIMITS.keysPerWriteMax)

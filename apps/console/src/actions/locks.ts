@@ -19,7 +19,7 @@ export function releaseLock(name: string, holder: Holder): Action {
     isDestructive: true,
     warning: () =>
       "A holder that is only slow may still be working. Only those of its writes that carry the fencing token are rejected.",
-    command: () => commandLine(`lock release --if-token ${token}`, name),
+    command: () => commandLine("lock release", { "if-token": token }, name),
     run: () => client.releaseLock(name, { token }).then(() => `Released ${name}`),
   };
 }

@@ -41,7 +41,7 @@ export function toggleMachine(machine: MachineView): Action {
         : "Callers use its instances again as long as their checks pass.",
     disabledReason: denied("operate"),
     warning: () => lastInstancesWarning(machine),
-    command: () => commandLine(`node ${method}`, name),
+    command: () => commandLine(method === "drain" ? "node drain" : "node resume", name),
     async run() {
       const { acknowledged, pending } = (await client.nodes[method](name, { waitMs: 5_000 })).propagation!;
       return `${verb} of ${name} acknowledged by ${acknowledged} of ${acknowledged + pending.length} nodes and callers`;
@@ -61,7 +61,7 @@ export function saveBackup(status: Status | undefined): Action {
         : "Downloads the state of the cluster with all values. Writes continue meanwhile.",
     disabledReason:
       denied("admin") ?? (status && "client" in status ? "Available only in the console of a server" : undefined),
-    command: () => commandLine(`snapshot save${consistency === "local" ? " --consistency local" : ""}`, file),
+    command: () => commandLine("snapshot save", consistency === "local" ? { consistency } : {}, file),
     async run() {
       const { chunks } = await client.snapshot({ consistency });
       const parts: BlobPart[] = [];

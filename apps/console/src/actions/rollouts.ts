@@ -6,7 +6,7 @@ import { commandLine } from "@dister/model/text";
 import { caller, client, denied } from "../live/session.ts";
 import { changesText } from "../model/applications.ts";
 import type { ServiceRollout } from "../model/rollouts.ts";
-import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
+import { type Action, MESSAGE_FIELD } from "./action.ts";
 
 /** Returns the reason why the user's token cannot change an application, or undefined if it can. */
 export function changeDenial(service: string): string | undefined {
@@ -78,8 +78,8 @@ export async function rollBackService(service: string, entry: deploy.HistoryEntr
     warning: () => names && `The rollback ${names}.${advice}`,
     command: ([message]) =>
       release === undefined
-        ? commandLine(`rollback --to ${entry.number}${messageOption(message)}`, service)
-        : commandLine(`rollback${messageOption(message)}`, service, release),
+        ? commandLine("rollback", { to: entry.number, message: message || undefined }, service)
+        : commandLine("rollback", { message: message || undefined }, service, release),
     async run([message]) {
       const onPlan = (present: deploy.RollbackPlan): void => assertSamePlan(plan, present);
       const options = { ...destination, author: author(), message: message || undefined, onPlan, wait: false };

@@ -2,7 +2,7 @@ import type { Instance, Service } from "@dister/client";
 import { withoutField } from "@dister/client/internal";
 import { isSupervised } from "@dister/deploy/internal/browser";
 import { hasConsulWeight } from "@dister/model/services";
-import { commandLine, countText, shellQuoted } from "@dister/model/text";
+import { commandLine, countText, printCommand } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { client, denied, prefixes, wholeNames } from "../live/session.ts";
 import { isInUse } from "../model/services.ts";
@@ -38,7 +38,7 @@ export function register(service?: Service): Action {
     effect: "Adds these instances, or replaces those with the same id. All others remain.",
     disabledReason: denied("service:write", service?.name),
     fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
-    command: ([json = ""]) => `printf %s ${shellQuoted(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
+    command: ([json = ""]) => `${printCommand(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
     async run([json = ""]) {
       const { changed } = await client.services.register(JSON.parse(json));
       return `Registered ${countText(changed, "instance")}`;
@@ -109,7 +109,7 @@ export function removeInstance({ name }: Service, { id }: Instance): Action {
     effect: "Its definition and checks are deleted. To take it out of use for a while, drain it.",
     disabledReason: denied("service:write", name),
     isDestructive: true,
-    command: () => commandLine(`service rm --instance=${shellQuoted(id)}`, name),
+    command: () => commandLine("service rm", name, { instance: id }),
     run: () => client.services.removeInstances({ name, id }).then(() => `Removed ${id}`),
   };
 }

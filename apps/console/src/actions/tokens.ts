@@ -1,4 +1,4 @@
-import { commandLine, shellQuoted } from "@dister/model/text";
+import { commandLine } from "@dister/model/text";
 import type { Rule, TokenView } from "@dister/types/internal";
 import { caller, client, denied } from "../live/session.ts";
 import type { Action } from "./action.ts";
@@ -23,7 +23,7 @@ export function createToken(): Action {
       { label: "Days until it expires (optional)", isOptional: true },
     ],
     command: ([name = "", rules, days]) =>
-      commandLine(`token create${days ? ` --ttl ${shellQuoted(`${days}d`)}` : ""}`, name, ...rulesOf(rules)),
+      commandLine("token create", { ttl: days ? `${days}d` : undefined }, name, ...rulesOf(rules)),
     run: ([name = "", rules, days]) =>
       client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttlMs: Number(days) * DAY_MS }) }),
   };

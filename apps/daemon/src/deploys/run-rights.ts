@@ -3,7 +3,7 @@
 
 import { deployKeys, instanceReportKey, processOfService } from "@dister/model/deploys";
 import { isAbsent } from "@dister/model/services";
-import { commandLine, shellQuoted } from "@dister/model/text";
+import { commandLine } from "@dister/model/text";
 import type { ConfinedRights, RuleHolder } from "@dister/server/internal";
 import {
   type Command,
@@ -234,7 +234,7 @@ export class RunRights implements ConfinedRights {
     const holder = holderOf(stored, state);
     if (holder === this.#runner.owner) return;
     const origin = holder === ANONYMOUS ? "without a token" : `with a token named '${holder}'`;
-    const removal = commandLine(`service rm --instance=${shellQuoted(id)}`, service);
+    const removal = commandLine("service rm", service, { instance: id });
     throw this.#denial(
       `the ownership of the instance ${id} of ${service}, which was registered ${origin}. ` +
         `If this machine replaces that instance, first run \`${removal}\` with an administrator's token`,

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { consoleDirectory } from "@dister/console";
 import { NodeFileSystem } from "@dister/log";
 import { TurnScheduler } from "@dister/model/scheduling";
+import { commandLine } from "@dister/model/text";
 import {
   type AgentOptions,
   type ApiOptions,
@@ -355,6 +356,6 @@ function assertNotMember(fileSystem: FileSystem, { SavePath, Tls }: Config, iden
   const remedy =
     Tls.issuers.length > 0
       ? "set Role back, start the node, run dister leave, and join with an invitation for a client"
-      : `run dister node rm ${nodeId} in its cluster, and then dister node reset here`;
+      : `run ${commandLine("node rm", nodeId)} in its cluster, and then dister node reset here`;
   throw new DisterError("DISTER_ERR_IDENTITY", { reason: `it contains the data of a member: ${remedy}` });
 }

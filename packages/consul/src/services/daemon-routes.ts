@@ -2,6 +2,7 @@
 // catalog; `ConsulRelay` then acts on the daemon.
 
 import { isAway } from "@dister/model/services";
+import { commandLine } from "@dister/model/text";
 import { type Backend, machineNeeds } from "@dister/types/internal";
 import { isLoopback } from "@dister/types/internal/addresses";
 import { ConsulError } from "../base/errors.ts";
@@ -45,7 +46,7 @@ export function daemonRoutes({ backend, catalog }: RouteParts, daemon: Daemon): 
       await access.require(machineNeeds(name));
       const { member, machine } = catalog.nodes.get(name) ?? {};
       if (member !== undefined)
-        throw new ConsulError(400, `${name} is a member. Remove it with: dister node rm ${name}`);
+        throw new ConsulError(400, `${name} is a member. Remove it with: ${commandLine("node rm", name)}`);
       if (machine?.agent === undefined) throw new ConsulError(404, `No node found with name '${name}'`);
       // As in Consul, an agent that is alive stays.
       if (isAway(machine)) await access.write({ type: "machineDelete", name });

@@ -57,7 +57,7 @@ export function planJob(
   }
   if (choice === "rerun" && !isDue) {
     const reason = hasCommand
-      ? `only a deploy runs the release command again: ${commandLine("deploy", service, version.release!)} --rerun-release-command`
+      ? `only a deploy runs the release command again: ${commandLine("deploy", service, version.release!, { "rerun-release-command": true })}`
       : `this version of ${service} has no release command to run again`;
     throw refused(`nothing was changed, because ${reason}`);
   }

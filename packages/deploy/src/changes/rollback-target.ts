@@ -84,11 +84,7 @@ export function furtherBack(way: RollbackSource): { version: Version; command: s
     earlier.findLast((one) => one.release !== undefined && !isSameRelease(one, current)) ?? earlier.at(-1);
   if (version === undefined) return undefined;
   const name = isSameRelease(version, current) ? undefined : exactName(way, version);
-  const command =
-    name === undefined
-      ? `${commandLine("rollback", service)} --to ${version.number}`
-      : commandLine("rollback", service, name);
-  return { version, command: isLocal ? `${command} --local` : command };
+  return { version, command: commandLine("rollback", service, name ?? { to: version.number }, { local: isLocal }) };
 }
 
 function numberedVersion(way: RollbackSource, to: number): Version {

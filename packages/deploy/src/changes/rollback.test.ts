@@ -137,6 +137,14 @@ describe("an abort", () => {
     shop.finish(abortRollout(shop.client, "shop", { ...shop.parts, ...options }));
   const ABORTED = { status: "aborted", failure: { reason: "aborted by alice" } } as const;
 
+  test("leaves a rollout alone that is not the one which its caller has seen", async () => {
+    const shop = twoVersions();
+    shop.startRollout(3);
+    const aborting = abortRollout(shop.client, "shop", { ...shop.parts, runId: "earlier" });
+    await expect(aborting).rejects.toMatchObject({ code: "DISTER_ERR_NOTHING_TO_DO" });
+    expect(await abort(shop)).toMatchObject(ABORTED);
+  });
+
   test("ends the latest rollout without its stale counts, and a dry run only says so", async () => {
     const shop = twoVersions();
     shop.putRollout(rollout(2, { status: "done" }));

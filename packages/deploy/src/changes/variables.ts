@@ -9,6 +9,7 @@ import {
   type Variables,
   variableProblem,
 } from "@dister/model/environment";
+import { commandLine } from "@dister/model/text";
 import { keyIdOf, seal } from "@dister/secrets";
 import type { DeployClient } from "../records/application.ts";
 import type { Version } from "../records/version.ts";
@@ -67,7 +68,7 @@ export async function editedVariables(
     const [publicKey] = (await publishedKeys(client, service)).publicKeys;
     if (publicKey === undefined)
       throw refused(
-        `${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`,
+        `${service} has no key pair. Run "${commandLine("keypair create", service)}" on a machine of the service`,
         "DISTER_ERR_NO_KEYPAIR",
       );
     for (const [name, value] of secrets) next.set(name, await seal({ service, name, value }, publicKey));

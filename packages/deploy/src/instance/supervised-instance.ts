@@ -1,3 +1,4 @@
+import { commandLine } from "@dister/model/text";
 import {
   type Counting,
   type Judging,
@@ -212,14 +213,14 @@ export class SupervisedInstance {
     const { wanted, otherProtocol, current, drift } = this.#reconciler;
     this.#runner.see(this.#reconciler.now);
     if (otherProtocol !== undefined) return this.#outgrowth.resolve(otherProtocol);
-    this.#note("drift", drift && `this machine ${drift}. Decide with: dister reconcile ${service}`);
+    this.#note("drift", drift && `this machine ${drift}. Decide with: ${commandLine("reconcile", service)}`);
     if (wanted === undefined) return this.#reporter.noteChange();
     const lacksType = protocolOf(current, this.#options) === undefined;
     const missing = lacksType && current.number > 0 ? `a version with the process type ${type}` : "the first release";
     const isIdle = (lacksType || lacksRelease(current, this.#options)) && !this.#reconciler.now?.isHeld;
     this.#note(
       "idle",
-      isIdle ? `waiting for ${missing}. Deploy one with: dister deploy ${service} RELEASE` : undefined,
+      isIdle ? `waiting for ${missing}. Deploy one with: ${commandLine("deploy", service, "RELEASE")}` : undefined,
     );
     if (wanted.trial !== undefined) this.#reporter.expectContact();
     this.#judging = wanted.judging;

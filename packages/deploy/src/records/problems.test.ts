@@ -42,7 +42,7 @@ test("a restore is a problem of its own only while somebody is silent and nobody
 
 test("an absent instance is a problem, with a command that is safe to paste", () => {
   const instances = [CONTENT, instance("a b/mailer", { state: "absent" })];
-  const advice = containing("dister service rm --instance='a b' shop:mailer");
+  const advice = containing("dister service rm shop:mailer --instance 'a b'");
   expect(problemsOf(application({ instances }))).toEqual([
     { type: "absent", service: "shop", id: "a b/mailer", title: "shop is absent on a b/mailer", advice },
   ]);

@@ -2,7 +2,7 @@
 
 import { groupsOf } from "@dister/model/collections";
 import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
-import { commandLine, countText, shellQuoted } from "@dister/model/text";
+import { commandLine, countText } from "@dister/model/text";
 import { DisterError, type NodeProblem } from "@dister/types";
 import {
   type Application,
@@ -130,7 +130,7 @@ export function problemsOf(application: Application): Problem[] {
   for (const [type, { count }] of Object.entries(head?.current.settings.processes ?? {})) {
     const isWanted = (scaledCount(counts, type) ?? count) !== 0;
     if (!isWanted || instances.some((instance) => instance.type === type)) continue;
-    const advice = `Run \`${commandLine(`run --install --process ${type}`, service)}\` on a machine.`;
+    const advice = `Run \`${commandLine("run --install", { process: type }, service)}\` on a machine.`;
     problems.push({ type: "nowhere", service, title: `the process type ${type} of ${service} runs nowhere`, advice });
   }
   return problems;
@@ -181,7 +181,7 @@ export function namesText(instances: readonly { readonly name: string }[]): stri
 
 function instanceProblems(service: string, { type, id, name, state, report }: RunningInstance): Problem[] {
   if (state === "absent") {
-    const removal = commandLine(`service rm --instance=${shellQuoted(id)}`, serviceOfProcess(service, type));
+    const removal = commandLine("service rm", serviceOfProcess(service, type), { instance: id });
     const advice = `Start it on that machine. If it is gone for good, run \`${removal}\`.`;
     return [{ type: "absent", service, id: name, title: `${service} is absent on ${name}`, advice }];
   }

@@ -1,6 +1,6 @@
 // How a person can make a change again, after its visitors have spoken against it. The terminal and the console both say that.
 
-import { commandLine, shellQuoted } from "@dister/model/text";
+import { argumentsText, commandLine } from "@dister/model/text";
 import { ROLLOUT_SETTINGS, readSetting } from "../settings/table.ts";
 import type { RolloutFailure } from "./rollout.ts";
 import type { Changes, Version } from "./version.ts";
@@ -33,7 +33,7 @@ export function expectAdvice(
   { command, expect = [] }: Retry,
 ): { readonly sentence: string; readonly typed: string } | undefined {
   if (route === undefined || readSetting(ROLLOUT_SETTINGS.expect, route) === undefined) return undefined;
-  const options = [...new Set([...expect, route])].map((one) => `--expect ${shellQuoted(one)}`).join(" ");
+  const options = argumentsText({ expect: [...new Set([...expect, route])] });
   // No option can follow the `--` that precedes a name with a leading hyphen.
   return command === undefined || command.includes(" -- ")
     ? { sentence: `If ${route} changes on purpose, repeat the command with`, typed: options }

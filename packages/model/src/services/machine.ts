@@ -8,6 +8,7 @@ import {
   nodeTokenName,
   type PublicMachine,
 } from "@dister/types/internal";
+import { commandLine } from "../text/command-line.ts";
 import { AWAY_FORGET_MS, passesOwnChecks } from "./service.ts";
 
 /** Whether a machine has an agent whose lease has ended. */
@@ -97,7 +98,7 @@ export function joinConflict(
     );
   }
   if (claim.isMember) return undefined;
-  const remedy = `set another Name, or first run dister node rm ${name}`;
+  const remedy = `set another Name, or first run ${commandLine("node rm", name)}`;
   if (agent === undefined) return `the catalog has another node named ${name}, at ${address}: ${remedy}`;
   if (owner === nodeTokenName(name.toLowerCase()) && caller !== undefined && caller !== owner) {
     return `the machine ${name} belongs to the token ${owner}: ${remedy}`;

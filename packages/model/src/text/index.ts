@@ -1,7 +1,15 @@
 /** Text that people read or type: durations, sizes, command lines, and base64. */
 
 export { fromBase64, toBase64 } from "./base64.ts";
-export { commandLine, shellQuoted } from "./command-line.ts";
+export {
+  argumentsText,
+  type CommandOptions,
+  commandLine,
+  printCommand,
+  putCommand,
+  shellQuoted,
+  shownWord,
+} from "./command-line.ts";
 export { formatDuration, parseDuration, UNITS_MS } from "./duration.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { MEMBER_EVENT_TEXTS, problemText, quorumText } from "./status-texts.ts";

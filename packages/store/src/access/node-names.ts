@@ -1,6 +1,7 @@
 // Decides whether a name is available for a new node.
 
 import { isExpired } from "@dister/model/access";
+import { commandLine } from "@dister/model/text";
 import type { ServiceInstance } from "@dister/types";
 import { type Machine, nodeTokenName, type Token } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
@@ -20,7 +21,8 @@ export interface NamesState extends AccessState {
 export function nameConflict(name: string, invitation: Token, context: ApplyContext<NamesState>): string | undefined {
   const { state, wallMs } = context;
   const isNamed = invitedName(invitation) === name;
-  const inUse = (by: string) => `${by} has the name ${name}: choose another name, or first run dister node rm ${name}`;
+  const inUse = (by: string) =>
+    `${by} has the name ${name}: choose another name, or first run ${commandLine("node rm", name)}`;
   if (state.tokens.named(nodeTokenName(name)).length > 0) return inUse("a node");
   const member = state.membership?.members.find((one) => one.name.toLowerCase() === name);
   // An administrator can invite a member that lacks a token, as `dister init` does for the first server.
@@ -31,5 +33,5 @@ export function nameConflict(name: string, invitation: Token, context: ApplyCont
     state.tokens.inviting(name).some((token) => !isExpired(token, wallMs)) ||
     state.services.atNode(name).some(({ instance }) => instance.machine?.toLowerCase() === name);
   if (!isReserved) return undefined;
-  return `another invitation or an instance refers to the node ${name}: choose another name, or use the line of dister invite ${name}`;
+  return `another invitation or an instance refers to the node ${name}: choose another name, or use the line of ${commandLine("invite", name)}`;
 }

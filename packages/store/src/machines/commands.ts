@@ -1,4 +1,5 @@
 import { definitionOf, joinConflict, previousAddress } from "@dister/model/services";
+import { commandLine } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import {
   MACHINE_MODES,
@@ -7,6 +8,7 @@ import {
   type MachineJoinCommand,
   type MachineModeCommand,
   type MachineSetCommand,
+  stateVersionOf,
 } from "@dister/types/internal";
 import { choice, constant, flag, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
@@ -96,6 +98,15 @@ export function deleteMachine(context: Context, machine: Machine | undefined): n
   return 1;
 }
 
+/** The first state version in which the command that a refusal suggests has quotes. */
+const QUOTING_VERSION = 6;
+
+/** All members must refuse a command with the same text, also those of 0.6.0. */
+function inWordsOfVersion(reason: string, name: string, { state }: Context): string {
+  if (stateVersionOf(state.membership) >= QUOTING_VERSION) return reason;
+  return reason.replace(commandLine("node rm", name), () => ["dister node rm", name].join(" "));
+}
+
 function join(command: Join, context: Context): number {
   const { state, caller } = context;
   const { name, address, agent, place, leaseMs, isMember } = command;
@@ -103,7 +114,7 @@ function join(command: Join, context: Context): number {
   const oldLease = old?.lease === undefined ? undefined : state.leases.get(old.lease);
   const hasOtherName = (state.machines.ofAgent(agent) ?? old) !== old;
   const reason = hasOtherName ? `another machine has the id ${agent}` : joinConflict(command, old, oldLease, caller);
-  if (reason !== undefined) throw conflict("nameFree", reason);
+  if (reason !== undefined) throw conflict("nameFree", inWordsOfVersion(reason, name, context));
   if (old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceInstancesMax) {
     throw busy("the table of machines", LIMITS.serviceInstancesMax);
   }

@@ -2,7 +2,7 @@
 
 import { existsSync, opendirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { shellQuoted } from "@dister/model/text";
+import { shownWord } from "@dister/model/text";
 import { replaceFile } from "@dister/types/internal/files";
 import type { ProcessSpec } from "../core/program.ts";
 import { maskedLines } from "./masking.ts";
@@ -25,7 +25,7 @@ export class SharedPlace {
     const before = this.#read();
     if (before === undefined || !hidesData(before, directory, spec)) return;
     // Mask the paths one by one, because masking shortens a line, and the command must stay whole.
-    const [from, to, parent] = maskedLines([before, directory, dirname(directory)], spec.variables).map(shellQuoted);
+    const [from, to, parent] = maskedLines([before, directory, dirname(directory)], spec.variables).map(shownWord);
     // The releases on disk have links into the old directory, so a rollback needs a link in its place.
     const command = `mkdir -p ${parent} && mv ${from} ${to} && ln -s ${to} ${from}`;
     const first = existsSync(directory) ? `move ${to} out of the way, ` : "";

@@ -316,7 +316,7 @@ test.runIf(hasBrowser)("the console counts the keys of a folder, and deletes onl
   await open(url, "#/keys?prefix=old/", secret);
   await button("Delete folder").click();
   await see("Delete 10,000 keys in old/?");
-  await see("dister kv rm --prefix=old/");
+  await see("dister kv rm --prefix old/");
   await client.kv.set("old/late", "v");
   await click("Delete");
   await see("Deleted 10,000 keys");

@@ -147,7 +147,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await expectAccessible();
     await page.setViewportSize({ width: 360, height: 720 });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
-    expect(await act("Remove")).toBe("dister service rm --instance=vm3 blog");
+    expect(await act("Remove")).toBe("dister service rm blog --instance vm3");
     await see("2 of 2 instances in use");
   });
 
@@ -416,7 +416,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     expect(bytes).toBeLessThan(1_000_000);
     await page.getByRole("searchbox").fill("");
     await button("Delete folder").click();
-    await see("The folder has more than 10,000 keys. Delete it with dister kv rm --prefix=many/.");
+    await see("The folder has more than 10,000 keys. Delete it with dister kv rm --prefix many/.");
   });
 
   test("shows the cached services of a client node without a server", async () => {

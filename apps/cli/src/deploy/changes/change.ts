@@ -16,7 +16,7 @@ import {
   withoutRepeats,
 } from "@dister/deploy/internal/browser";
 import type { Variables } from "@dister/model/environment";
-import { commandLine, formatDuration, shellQuoted } from "@dister/model/text";
+import { commandLine, formatDuration } from "@dister/model/text";
 import { shellCommand, startTree } from "@dister/supervisor/internal/processes";
 import { isDisterError } from "@dister/types";
 import { clientName } from "../../session/connection.ts";
@@ -117,13 +117,12 @@ export function repeatedCommand(
 ): string | undefined {
   const { verify: verification, file, message, soak, wait } = flags;
   if (verification !== undefined || file === "-") return undefined;
-  const words = [
-    ...(file === undefined ? [] : ["--file", file]),
-    ...(message === undefined ? [] : ["--message", message]),
-    ...(soak === undefined ? [] : ["--soak", formatDuration(soak)]),
-    ...(wait ? ["--wait"] : []),
-  ];
-  return [commandLine(name, ...args), ...words.map(shellQuoted)].join(" ");
+  return commandLine(name, ...args, {
+    file,
+    message,
+    soak: soak === undefined ? undefined : formatDuration(soak),
+    wait,
+  });
 }
 
 export async function runChange(
@@ -197,7 +196,7 @@ export async function runChange(
       };
     }
     if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME"))
-      throw new CommandError(error.code, `${error.message}; run "dister history ${service}"`, EXIT.unknown);
+      throw new CommandError(error.code, `${error.message}; run "${commandLine("history", service)}"`, EXIT.unknown);
     if (options.signal.aborted && !isDisterError(error))
       throw new CommandError("DISTER_ERR_ROLLOUT", "aborted before the first stage", EXIT.rolloutAborted);
     throw error;

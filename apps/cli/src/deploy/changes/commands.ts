@@ -3,6 +3,7 @@
 import { CHANGE_SETTINGS, PROCESS_SETTINGS, PROCESS_TYPE, readSetting } from "@dister/deploy/internal/browser";
 import { WEB } from "@dister/model/deploys";
 import { variableProblem } from "@dister/model/environment";
+import { commandLine } from "@dister/model/text";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../../kv/hidden.ts";
 import { readInteger, readNonEmpty, readPath, repeatable } from "../../session/arguments.ts";
@@ -52,7 +53,7 @@ export function addDeploy(program: Command, session: Session): void {
         const checked = named === undefined ? undefined : await serviceOf(named, session);
         if (given === undefined && checked !== undefined && checked !== project?.service && !project?.distrust)
           throw new InvalidArgumentError(
-            `name both the service and the release: dister deploy ${project?.service ? `${project.service} ${checked}` : "SERVICE RELEASE"}`,
+            `name both the service and the release: ${project?.service ? commandLine("deploy", project.service, checked) : "dister deploy SERVICE RELEASE"}`,
           );
         const file = readDeployFile(project, checked);
         const service = await serviceOf(checked, session);
@@ -131,8 +132,11 @@ function addRollback(program: Command, session: Session): void {
         else await showDecided(session, (client) => rollBack(client, request, session));
       } catch (error) {
         const own = (await session.project().catch(() => undefined))?.service;
-        if (own !== undefined && own !== request.service && release === undefined)
-          warn(session.io, `${given} was taken for a service. For a release, run: dister rollback ${own} ${given}`);
+        if (own !== undefined && own !== request.service && given !== undefined && release === undefined)
+          warn(
+            session.io,
+            `${given} was taken for a service. For a release, run: ${commandLine("rollback", own, given)}`,
+          );
         throw error;
       }
     });

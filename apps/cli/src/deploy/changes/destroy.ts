@@ -46,7 +46,7 @@ export async function destroy(
     ...[...units, ...lines].map((line) => `  ${line}`),
     "Its directories with their releases and uploads, its user, and its private keys stay on the machines.",
     ...keptTokens.map(
-      ({ id, name }) => `The token ${name} stays, because it has further rights: dister token rm ${id}`,
+      ({ id, name }) => `The token ${name} stays, because it has further rights: ${commandLine("token rm", id)}`,
     ),
   ];
   showCluster(session);

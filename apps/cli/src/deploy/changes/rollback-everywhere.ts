@@ -127,7 +127,7 @@ function chooseGoal(choices: readonly HostChoice[], { service, release }: LocalR
   const latest = groups[0]!;
   if (release !== undefined || groups.every((group) => group.length <= latest.length)) return latest[0]!.version;
   const lines = groups.map((group) => {
-    const command = `${commandLine("rollback", service)} --local --to ${numberIn(group)}`;
+    const command = commandLine("rollback", service, { local: true, to: numberIn(group) });
     return printable(`  ${nameOf(group[0]!.version)}, says ${group.map(({ host }) => host).join(", ")}: ${command}`);
   });
   throw noTarget(["nothing was changed, because the hosts name different rollback targets. Choose:", ...lines]);

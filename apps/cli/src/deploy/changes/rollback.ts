@@ -11,7 +11,7 @@ import {
   type RollbackResult,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { commandLine, shellQuoted } from "@dister/model/text";
+import { commandLine } from "@dister/model/text";
 import { stateDirectory } from "../../files/state-directory.ts";
 import { isRoot } from "../../machine/system.ts";
 import type { Session } from "../../session/session.ts";
@@ -181,19 +181,18 @@ async function showDifferences(
     silent,
   };
   if (summary === undefined) return agreementReply(application, data);
-  const command = commandLine("reconcile", service);
   const offers = [...new Set(machines.map(({ version }) => version.runId))].flatMap((runId) => {
     const same = machines.filter(({ version }) => version.runId === runId);
     const { name, version } = same[0]!;
     const differences = changeLines(cluster ?? NO_VERSION, version, flags).map((line) => `  ${line}`);
-    const take = `  To take this version: ${command} --take ${shellQuoted(name)}`;
+    const take = `  To take this version: ${commandLine("reconcile", service, { take: name })}`;
     return ["", `On ${deploy.namesText(same)}: ${versionText(version)}`, ...differences, take];
   });
   const lines = [
     `${summary}.`,
     "",
     `In the cluster: ${cluster === undefined ? "no version" : versionText(cluster)}`,
-    `  To take this version: ${command} --take-cluster`,
+    `  To take this version: ${commandLine("reconcile", service, { "take-cluster": true })}`,
     ...offers,
     ...(silent.length > 0 ? ["", `No report since the restore from: ${silent.join(", ")}`] : []),
   ];

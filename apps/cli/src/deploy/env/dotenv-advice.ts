@@ -1,7 +1,7 @@
 // What `dister env import` tells a user about a file: how to get the values that the program had, and which ones to seal.
 
 import type { Variables } from "@dister/model/environment";
-import { shellQuoted } from "@dister/model/text";
+import { commandLine, shownWord } from "@dister/model/text";
 
 /** For each common loader, a command that prints as JSON what the loader reads from a file. */
 export const LOADERS = {
@@ -20,12 +20,12 @@ const NO_SECRET = /^(?:|null|true|false|\d{1,4})$/i;
 
 /** Returns the lines that follow the refusal of a file which the loaders read in different ways. */
 export function loaderAdvice(file: string, service: string): string[] {
-  const path = shellQuoted(file === "-" ? ".env" : file);
+  const path = shownWord(file === "-" ? ".env" : file);
   return [
     "Nothing was changed. Let the loader of your program read the file, with one of these commands:",
     ...Object.entries(LOADERS).flatMap(([name, command]) => [
       `  # ${name}`,
-      `  ${command} ${path} | dister env import ${service} -`,
+      `  ${command} ${path} | ${commandLine("env import", service, "-")}`,
     ]),
     "Or write the values that you mean as a JSON object.",
   ];

@@ -11,7 +11,7 @@ import {
   sortedVariables,
   type Variables,
 } from "@dister/model/environment";
-import { countText } from "@dister/model/text";
+import { commandLine, countText, shownWord } from "@dister/model/text";
 import { keyDirectories, openVariables } from "@dister/secrets";
 import { COPIES_REMAIN } from "../../kv/purge.ts";
 import type { Session } from "../../session/session.ts";
@@ -52,7 +52,10 @@ export async function setVariables(
     return reply;
   }
   const purged = await purgeVariables(client, { service }, session).catch((error: unknown) => {
-    warn(session.io, `the change is stored, but the purge failed; repeat it with "dister env purge ${service}"`);
+    warn(
+      session.io,
+      `the change is stored, but the purge failed; repeat it with "${commandLine("env purge", service)}"`,
+    );
     throw error;
   });
   return {
@@ -113,7 +116,7 @@ async function offerSealing(
     if (answer === undefined) throw notConfirmed();
     return /^no?$/.test(answer) ? [] : names;
   }
-  const create = `run "dister keypair create ${service}" on a machine of the service, and import again`;
+  const create = `run "${commandLine("keypair create", service)}" on a machine of the service, and import again`;
   const sequel = hasKey
     ? `Sealing that, so that only the machines of ${service} can read it`
     : `To keep that out of the cluster and its backups, ${create}`;
@@ -130,7 +133,7 @@ export async function resealVariables(client: Client, request: EnvRequest, sessi
   if (keyId === undefined && current === NO_VERSION) throw withoutVersion(service);
   if (keyId === undefined)
     throw refused(
-      `${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`,
+      `${service} has no key pair. Run "${commandLine("keypair create", service)}" on a machine of the service`,
       "DISTER_ERR_NO_KEYPAIR",
     );
   if (current === NO_VERSION) throw notFound(`${service} has no stored version yet, so there is nothing to seal again`);
@@ -176,7 +179,7 @@ export async function getVariable(client: Client, service: string, name: string)
   const variables = await readVariables(client, service);
   if (!Object.hasOwn(variables, name)) throw notFound(`${service} has no variable ${name}`);
   if (!isSealed(variables[name]!)) return { data: variables[name], text: variables[name]! };
-  throw refused(`${name} is sealed. To see it, run: dister exec ${service} -- printenv ${name}`);
+  throw refused(`${name} is sealed. To see it, run: ${commandLine("exec", service)} -- printenv ${shownWord(name)}`);
 }
 
 export async function readCurrent(client: Client, service: string): Promise<Version> {

@@ -5,6 +5,7 @@ import type { Client } from "@dister/client";
 import { publishedKeys } from "@dister/deploy";
 import { readApplication } from "@dister/deploy/internal/browser";
 import { parseSealed, publicKeyKey } from "@dister/model/environment";
+import { commandLine } from "@dister/model/text";
 import {
   createPrivateKey,
   keyDirectories,
@@ -71,7 +72,7 @@ export function addKeypair(program: Command, session: Session): void {
 async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
   const published = await publishedKeys(client, keypair);
   const [keyId] = published.keyIds;
-  const next = `Then seal a value with: dister env set ${keypair} --secret NAME`;
+  const next = `Then seal a value with: ${commandLine("env set", keypair, { secret: "NAME" })}`;
   if (keyId === undefined) return await addKey(client, { ...published, keypair, next }, io);
   const file = keyFiles(keypair, keyDirectories(io.env)).find((one) => one.keyId === keyId);
   if (file !== undefined) return { data: file, text: `${keypair} already has the key ${keyId}, in ${file.path}` };
@@ -82,7 +83,7 @@ async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
 async function rotate(client: Client, keypair: string, io: Io): Promise<Reply> {
   const published = await publishedKeys(client, keypair);
   if (published.keyIds.length === 0) noKeypair(keypair);
-  const next = `Then seal the present values for the new key with: dister env reseal ${keypair}`;
+  const next = `Then seal the present values for the new key with: ${commandLine("env reseal", keypair)}`;
   return await addKey(client, { ...published, keypair, next }, io);
 }
 
@@ -102,7 +103,7 @@ async function addKey(client: Client, { keypair, publicKeys, modifyIndex, next }
   const lines = [
     `created the key ${keyId} for ${keypair}, in ${path}`,
     "No backup of the cluster contains it. Keep a copy in a safe place, and give it to each machine of the service:",
-    `  dister keypair export ${keypair} | ssh MACHINE dister keypair import`,
+    `  ${commandLine("keypair export", keypair)} | ssh MACHINE dister keypair import`,
   ];
   return { data: { keypair, keyId, path }, text: [...lines, next].join("\n") };
 }
@@ -151,7 +152,7 @@ async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
 }
 
 function noKeypair(keypair: string): never {
-  const message = `${keypair} has no key pair. Check the name, or run "dister keypair create ${keypair}"`;
+  const message = `${keypair} has no key pair. Check the name, or run "${commandLine("keypair create", keypair)}"`;
   throw refused(message, "DISTER_ERR_NO_KEYPAIR");
 }
 

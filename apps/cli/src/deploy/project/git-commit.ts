@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { realpathSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { COMMIT_HASH, type Code, hashOf } from "@dister/deploy/internal/browser";
-import { countText } from "@dister/model/text";
+import { argumentsText, countText } from "@dister/model/text";
 import { usesCommit } from "@dister/supervisor/internal/reports";
 import { withoutCredentials } from "../../terminal/credentials.ts";
 import { refused, usageError } from "../../terminal/failure.ts";
@@ -121,7 +121,10 @@ function remoteCommit(release: string, remote: string, git: Git): Answer {
 /** @throws CommandError if the commit has other content in the place of the file, or the clone cannot tell. */
 function assertSameFile({ release, commit }: NamedCode, { path }: LocalFile, { git }: Repository): void {
   const refusal = (fact: string) =>
-    refused(`${fact}. To deploy with the local settings, add: --file ${path}`, "DISTER_ERR_FILE_DIFFERS");
+    refused(
+      `${fact}. To deploy with the local settings, add: ${argumentsText({ file: path })}`,
+      "DISTER_ERR_FILE_DIFFERS",
+    );
   if (!hasCommit(git, commit!))
     throw refusal(`this clone lacks the commit of ${release}, which may have another ${path}. Run "git pull"`);
   const target = relative(realpathSync(dirname(path)), realpathSync(path));

@@ -130,7 +130,7 @@ export function outcomeText(
     : "Rolled back. ";
   const link = " If you have moved a link, move it back, or the next change will use its new target.";
   const effect = `${status === "failed" ? result : ""}The change was not stored.${kind === "restart" ? link : ""}`;
-  const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
+  const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "${commandLine("ps", service)}"`;
   const isOpen = status === "done" || status === "running";
   const hasFailedUnvisited = failure !== undefined && traffic?.new.requests === 0 && traffic.old.requests === 0;
   const lines = [

@@ -120,7 +120,7 @@ function assertSame(service: string, stored: Settings, given: Settings): void {
   throw unchanged(
     `the command line differs from the stored settings of ${service}`,
     ...lines,
-    `To use the stored settings, leave out the command and these options. To change them, run "${commandLine("deploy", service)} RELEASE" with a dister.yaml.`,
+    `To use the stored settings, leave out the command and these options. To change them, run "${commandLine("deploy", service, "RELEASE")}" with a dister.yaml.`,
   );
 }
 

@@ -12,7 +12,7 @@ import {
   releaseJobOf,
 } from "@dister/deploy/internal/browser";
 import { serviceOfProcess } from "@dister/model/deploys";
-import { commandLine } from "@dister/model/text";
+import { commandLine, shownWord } from "@dister/model/text";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 import { isInUnit } from "../../machine/linux-process.ts";
 import { setupError } from "../../machine/machine.ts";
@@ -128,7 +128,7 @@ export async function waitForUnit(
     if (steady.seen !== undefined && nowMs - steady.sinceMs >= STEADY_MS)
       return steady.seen === "" ? "idle" : "passing";
     if (seen.isFinal || nowMs > endMs + STEADY_MS) {
-      const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
+      const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${shownWord(unit)} -n 50`;
       const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? [])];
       if (port !== undefined && !seen.lacksCode)
         lines.push(`dister itself listens on port ${port}. The program must listen on the port in $PORT.`);

@@ -119,7 +119,7 @@ export async function uninstall(
     await installed.cleanUp(
       (client) => client.services.removeInstances({ name: registered, id: instance }),
       `removed the instance ${instance} of ${registered} from the cluster`,
-      `dister service rm ${registered} --instance ${instance}`,
+      commandLine("service rm", registered, { instance }),
     );
   }
   if (units.length === installed.earlier.length) {
@@ -277,7 +277,7 @@ async function awaitUnits(
     const name = serviceOfProcess(service, unit.process);
     return `${name} ${state} on ${instance}, as the user ${account.name}. Its log: ${commandLine("logs", service)}`;
   });
-  if (!states.includes("passing")) lines.push(`Deploy it with: ${commandLine("deploy", service)} RELEASE`);
+  if (!states.includes("passing")) lines.push(`Deploy it with: ${commandLine("deploy", service, "RELEASE")}`);
   const files = units.map((unit) => `${unitName(unit)}.service`);
   return { data: { service, instance, units: files, user: account.name, baseDir }, text: lines.join("\n") };
 }

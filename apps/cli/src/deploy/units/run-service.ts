@@ -4,6 +4,7 @@ import { mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Client } from "@dister/client";
 import { serviceOfProcess, WEB } from "@dister/model/deploys";
+import { commandLine } from "@dister/model/text";
 import { onDisk } from "@dister/types/internal/files";
 import { exists, readText } from "../../files/files.ts";
 import { Machine, setupError } from "../../machine/machine.ts";
@@ -178,7 +179,7 @@ export class RunService {
         if (instance?.state === "absent") await client.services.removeInstances({ name, id });
       };
       await release().catch(({ message }: Error) => {
-        const command = `dister service rm ${name} --instance ${id}`;
+        const command = commandLine("service rm", name, { instance: id });
         this.machine.report(
           `warning: ${message}\nIf the unit cannot register, run this as an administrator: ${command}`,
         );
@@ -191,7 +192,7 @@ export class RunService {
     const token = this.earlier[0]?.token;
     if (!token?.isCreated) return;
     const revoke = (client: Client) => client.tokens.revoke([token.id]);
-    await this.cleanUp(revoke, `revoked token ${token.id}`, `dister token rm ${token.id}`);
+    await this.cleanUp(revoke, `revoked token ${token.id}`, commandLine("token rm", token.id));
   }
 
   /**

@@ -2,6 +2,7 @@
 
 import type { Client } from "@dister/client";
 import { deployKeys, grantedNames, grantedPrefixes } from "@dister/model/deploys";
+import { commandLine } from "@dister/model/text";
 import { isDisterError, LIMITS } from "@dister/types";
 import type { Right, Rule } from "@dister/types/internal";
 import { EXIT } from "../../terminal/exit-code.ts";
@@ -88,7 +89,7 @@ function selfIfValid(client: Client) {
 export function noToken(problem: string, { service }: { readonly service: string }): CommandError {
   const lines = [
     `${problem}; nothing was changed. Create a token as root on a server:`,
-    `  dister token create NAME --run ${service}`,
+    `  ${commandLine("token create", "NAME", { run: service })}`,
     "Add --with-keys if the service has sealed values. Then repeat this command with --stdin, and paste the line.",
   ];
   return new CommandError("DISTER_ERR_TOKEN", lines.join("\n"), EXIT.denied);

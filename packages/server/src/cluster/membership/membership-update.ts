@@ -1,3 +1,4 @@
+import { commandLine } from "@dister/model/text";
 import { type CoreStatus, learnersCaughtUp, quorumOf, withMember } from "@dister/raft/internal";
 import {
   type Command,
@@ -162,7 +163,7 @@ export function withNewestVersion(membership: Membership, infoOf: (id: NodeId) =
   const obstacles = membership.members.flatMap(({ id, name }) => {
     const info = infoOf(id);
     if (info === undefined)
-      return [`${name} is not connected (start it, or run \`dister node rm ${id}\` if it is gone for good)`];
+      return [`${name} is not connected (start it, or run \`${commandLine("node rm", id)}\` if it is gone for good)`];
     return info.stateVersion < newest ? [`${name} supports only ${info.stateVersion}`] : [];
   });
   if (obstacles.length === 0) return newest === required ? membership : membershipOf(membership.members, newest);

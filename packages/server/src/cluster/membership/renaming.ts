@@ -1,5 +1,6 @@
 // The one rule for when `Name` renames a node, for members and for client nodes (docs/reference/configuration.md).
 
+import { commandLine } from "@dister/model/text";
 import type { Membership, NodeId, StateReader } from "@dister/types";
 import { tokenOfNode } from "./node-token.ts";
 
@@ -35,6 +36,6 @@ export function renameObstacle(
     tokenOfNode(to, state.access()) !== undefined ||
     (record !== undefined && !record.aliases.includes(id));
   if (isTaken)
-    return `another node has the name ${to}: set another Name or, if that node is gone, run \`dister node rm ${to}\``;
+    return `another node has the name ${to}: set another Name or, if that node is gone, run \`${commandLine("node rm", to)}\``;
   return undefined;
 }

@@ -1,3 +1,4 @@
+import { commandLine } from "@dister/model/text";
 import type { Clock, Member, Membership, NodeId } from "@dister/types";
 import { voterIds } from "@dister/types/internal";
 import { awaitedMembers, SILENT_MS, spareVoters } from "./replacement.ts";
@@ -57,6 +58,6 @@ export class VoteWait {
 
 function untilGone(members: readonly Member[]): string {
   const names = members.map(({ name }) => name).join(" and ");
-  const ids = members.map(({ id }) => id).join(" ");
-  return `until ${names} answers again, or has been silent for a minute. If ${names} will not return, \`dister node rm ${ids}\` ends the wait`;
+  const ids = members.map(({ id }) => id);
+  return `until ${names} answers again, or has been silent for a minute. If ${names} will not return, \`${commandLine("node rm", ...ids)}\` ends the wait`;
 }

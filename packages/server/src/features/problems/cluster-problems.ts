@@ -66,7 +66,7 @@ function replicationProblems({ id, name: node }: Member, { isUp, raft }: Cluster
   if (!isUp(id)) {
     // Without a leader, no member can be removed, and this node may be the one that is cut off.
     const advice = raft?.leader
-      ? `Start the member. If it was replaced or is gone for good, run \`dister node rm ${id}\`.`
+      ? `Start the member. If it was replaced or is gone for good, run \`${commandLine("node rm", id)}\`.`
       : "Start the member, or repair the network. If most servers have lost their data for good, see `dister recover` in docs/guides/backup.md.";
     return [{ type: "memberDown", node, title: "The member does not answer", advice }];
   }

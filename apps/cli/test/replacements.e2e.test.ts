@@ -108,12 +108,13 @@ describe("service add", () => {
     expect(await definitionOf("api")).toEqual(expect.not.objectContaining({ tags: expect.anything() }));
   });
 
-  test("warns if its token cannot read the service", async () => {
+  test("drops no setting that its token cannot read", async () => {
     const { secret } = await client.tokens.create({ name: "writer", rules: ["service:write"] });
-    expect(await dister("service add blind 127.0.0.1:1 --check none", secret)).toEqual({
-      ...OK,
-      err: expect.stringContaining("cannot check whether this drops settings"),
-    });
+    const add = (options: string) => dister(`service add blind 127.0.0.1:1 --check none ${options}`, secret);
+    expect([await add("--tag v1"), await add("--tag v1")]).toEqual([OK, OK]);
+    expect(await add("")).toMatchObject({ code: 1, err: expect.stringContaining("add --force") });
+    expect(await definitionOf("blind")).toMatchObject({ tags: ["v1"] });
+    expect(await add("--force")).toEqual(OK);
   });
 });
 

@@ -7,8 +7,16 @@ import { isDisterError } from "@dister/types";
 import { CHECK_TYPE_NAMES, CHECK_TYPES, joinMeta, joinTags, NO_REVISION } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Connection } from "../session/connection.ts";
-import { assertNothingOmitted, changedMeanwhile, goneItems, type Omission, replaced } from "../session/replacement.ts";
+import {
+  assertNothingOmitted,
+  changedMeanwhile,
+  goneItems,
+  isChangedMeanwhile,
+  type Omission,
+  replaced,
+} from "../session/replacement.ts";
 import type { Session } from "../session/session.ts";
+import { refused } from "../terminal/failure.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { serviceWithRevisions } from "./services.ts";
 
@@ -38,14 +46,21 @@ export async function addInstance(
   const { name, instance, force } = request;
   const address = writtenAddress(instance.host, instance.port);
   const id = instance.id ?? address;
-  const { old, revision } = await registeredInstance(client, { name, id, force }, session);
+  const { old, revision, isUnread } = await registeredInstance(client, { name, id, force });
   const omissions = old === undefined ? [] : [...omittedFields(old, instance), ...omittedChecks(old, request)];
   const otherWay = `edit the output of "${commandLine("service get", name)}", and pass that file to "dister service add"`;
   if (!force) assertNothingOmitted({ record: `the instance ${id} of ${name}`, omissions, otherWay }, session);
 
   const register = (more?: InstanceDefinition) =>
     client.services.register({ name, instances: [{ ...instance, ...more }] }, write);
-  const result = await register({ revision }).catch(withoutField("revision", register)).catch(changedMeanwhile);
+  const result = await register({ revision })
+    .catch(withoutField("revision", register))
+    .catch((error: unknown) => {
+      if (!isUnread || !isChangedMeanwhile(error)) return changedMeanwhile(error);
+      throw refused(
+        `${id} is registered with other settings, which this token cannot read. To replace them, add --force`,
+      );
+    });
   const oldAddress = old?.host === undefined ? address : writtenAddress(old.host, old.port ?? null);
   if (oldAddress !== address) warn(session.io, `this has replaced the instance with the same id at ${oldAddress}`);
   if (old?.state === "draining" || old?.state === "maintenance")
@@ -60,20 +75,18 @@ export async function addInstance(
   ]);
 }
 
-/** Returns no revision if the token may write the service but not read it. */
+/** A token that may write the service but not read it replaces an instance with other settings only by force. */
 async function registeredInstance(
   client: Client,
   { name, id, force }: { readonly name: string; readonly id: string; readonly force: boolean },
-  { io }: Session,
-): Promise<{ old?: Instance | undefined; revision?: string | undefined }> {
+): Promise<{ old?: Instance | undefined; revision?: string | undefined; isUnread?: true }> {
   try {
     const service = await serviceWithRevisions(client, name, { consistency: "linearizable" });
     const old = service?.instances.find((instance) => instance.id === id);
     return { old, revision: old === undefined ? NO_REVISION : old.revision };
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
-    if (!force) warn(io, `cannot check whether this drops settings of ${id}, because this token cannot read ${name}`);
-    return {};
+    return { revision: force ? undefined : NO_REVISION, isUnread: true };
   }
 }
 

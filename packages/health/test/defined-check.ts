@@ -1,8 +1,7 @@
 import { type Check, type CheckType, checksOf } from "@dister/types/internal";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
+import { InstanceSpecSchema } from "@dister/types/internal/schemas";
 
-/** Returns a check as a node gets it from a registration: validated, and with its defaults. */
+/** Returns a check as a node runs it, with its defaults. Like a check that 0.6.0 has stored, it may have fields of other types. */
 export function definedCheck(type: CheckType, fields: object): Check {
-  const { instances } = ServiceSpecSchema.parse({ name: "s", instances: [{ checks: [{ type, ...fields }] }] });
-  return checksOf(instances[0]!)[0]!;
+  return checksOf(InstanceSpecSchema.parse({ checks: [{ type, ...fields }] }))[0]!;
 }

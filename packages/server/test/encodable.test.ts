@@ -91,7 +91,10 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
     { query: { name: "l" }, body: { ttlMs: 1_000, value: "v", delayMs: 1 } },
     { query: { name: "l" }, body: { lease: 1 } },
   ],
-  "lock.release": [{ query: { name: "l", lease: "1" } }, { query: { name: "l", lease: "1", token: "1" } }],
+  "lock.release": [
+    { query: { name: "l", lease: "1" } },
+    { query: { name: "l", lease: "1", token: "1", force: "true" } },
+  ],
   "service.set": [
     ...services.map((body) => ({ query: { name: "s", replace: "true" }, body })),
     { query: { name: "s" }, body: settings },
@@ -157,13 +160,13 @@ async function commandOf(name: OperationName, { query = {}, body }: Input): Prom
   }
   return new Promise((onCommand) => {
     const auth = { caller: { secret: "" }, confirm: () => ({ allows: () => true, rules: [] }) };
-    const call = { onCommand, waitMs: 0, auth };
+    const call = { onCommand, waitMs: 0, auth, request: {} };
     void (HANDLERS[name] as (input: object, call: object) => unknown)(input, call);
   });
 }
 
 // Before its write, a handler uses only these parts.
-const state = { lock: () => undefined };
+const state = { lock: () => undefined, lease: () => undefined, instance: () => undefined };
 const capture = (command: Command, call: { onCommand(command: Command): void }) =>
   new Promise(() => call.onCommand(command));
 const writes = { write: capture, writeAndReply: capture };
@@ -171,6 +174,7 @@ const parts = {
   clock: systemClock,
   rng: systemRng,
   state,
+  catchUp: () => undefined,
   hasStateVersion: async () => true,
   writes,
   reads: { onServiceChanged: () => undefined },

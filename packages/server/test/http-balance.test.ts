@@ -230,11 +230,18 @@ describe("GET /api/v1/services/{name}/balance", () => {
   });
 
   it("explains choices without user and password (X11)", async () => {
-    const checks = [{ type: "redis", intervalMs: 3_600_000, fall: 100, user: "admiral", pass: "hunter2" }];
-    await registered("secret", [
-      { checks, start: "passing" },
-      { checks: [...checks, { type: "tcp", intervalMs: 100 }], up: false },
-    ]);
+    // A registration would refuse a login for this type, but 0.6.0 has stored it.
+    const checks = [{ type: "tcp" as const, intervalMs: 100, user: "admiral", pass: "hunter2" }];
+    const instances = [portOfServer(listeners[0]!), 1].map((port) => ({
+      id: String(port),
+      host: "127.0.0.1",
+      port,
+      weight: 100,
+      member: follower.id,
+      checks,
+    }));
+    await follower.node.write({ type: "serviceSet", services: [{ name: "secret", instances }] });
+    await everywhere("secret", "1,0");
     for (const more of ["", "count=2", "policy=hash&key=k"]) {
       const body = await explain("secret", more);
       expect(body.candidates).toHaveLength(2);

@@ -447,12 +447,10 @@ describe("health checks and balancing", () => {
 
   it("never return passwords", async () => {
     const backend = await Backend.open();
-    await register([
-      {
-        name: "shy",
-        instances: [{ ...entry(backend.port, { type: "redis", pass: "hunter2", fall: 100 }), start: "passing" }],
-      },
-    ]);
+    // A registration would refuse a password for this type, but 0.6.0 has stored it.
+    const checks = [{ type: "tcp" as const, intervalMs: 100, pass: "hunter2" }];
+    const instances = [{ id: "a", host: "127.0.0.1", port: backend.port, weight: 100, member: follower.id, checks }];
+    await follower.node.write({ type: "serviceSet", services: [{ name: "shy", instances }] });
     await everywhere("shy", "1");
     expect((await balance("shy")).body.checks[0]!.pass).toBe("******");
   });

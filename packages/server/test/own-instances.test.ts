@@ -61,7 +61,8 @@ describe.each(["/api/v1/batch/set-services?replace=true", "/api/v1/batch/set-ser
       const lease = await newLease();
       await register({ lease, draining: true });
       expect((await read(name)).instances).toMatchObject([{ lease, draining: true, state: "draining", inUse: false }]);
-      expect(await setMode("active")).toBe(0);
+      const resumed = await put(`/api/v1/services/${name}/instances/a/mode`, { mode: "active" });
+      expect([resumed.detail, await state()]).toEqual([expect.stringContaining("its own process"), "draining"]);
       expect(await setMode("active", lease)).toBe(1);
       expect(await state()).toBe("passing");
       expect((await register({ draining: true })).detail).toContain("no value without a lease");

@@ -6,11 +6,12 @@ const WORKER = { name: "mailer", id: "m" };
 
 async function open() {
   const bench = await LeaderBench.open();
-  const register = (ttlMs: number) =>
-    bench.register({
-      name: "mailer",
-      instances: [{ id: "m", host: "m", checks: [{ type: "ttl", ttlMs, rise: 3, fall: 3 }] }],
-    });
+  // A registration would refuse `rise` and `fall`, but 0.6.0 has stored them.
+  const register = (ttlMs: number) => {
+    const checks = [{ type: "ttl" as const, ttlMs, rise: 3, fall: 3 }];
+    const instances = [{ id: "m", host: "m", weight: 100, checks }];
+    return bench.write({ type: "serviceSet", services: [{ name: "mailer", instances }] });
+  };
   await register(TTL_MS);
   return { bench, register, check: () => bench.state.service("mailer")!.instances[0]!.checkStates[0]! };
 }

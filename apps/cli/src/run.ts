@@ -114,12 +114,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
   program.hook("preAction", async (_root, command) => {
     const name = commandPath(program).join(" ");
     if (command.registeredArguments[0]?.name() === "service") reach.file = command.opts<{ file?: string }>().file;
-    if (globals().ssh !== undefined && OF_THIS_MACHINE.includes(name))
-      program.error(
-        "this command acts on the machine on which it runs, so it cannot use --ssh. Log in, and run it there",
-      );
-    if (globals().api !== undefined && OF_THIS_NODE.includes(name))
-      program.error("this command changes the node of this machine, so it cannot use --api. Run it where that node is");
+    assertLocalOptions(program, name);
     await assertPlatform({ name, options: command.opts(), hosts: () => reach.hosts() });
     const isBackup = name === "snapshot save" && command.args[0] === "-";
     if (PRINTING_SECRETS.includes(name) || isBackup) io.restrictOutput?.();
@@ -195,4 +190,15 @@ function asUsageError(error: unknown): unknown {
     return saying(option ? `unknown option '${option}'` : `unknown option. ${DASH_ADVICE}`);
   }
   return error;
+}
+
+/** Refuses an option that names another machine for a command that acts on this one. */
+function assertLocalOptions(program: Command, name: string): void {
+  const { ssh, api } = program.opts<GlobalOptions>();
+  if (ssh !== undefined && OF_THIS_MACHINE.includes(name))
+    program.error(
+      "this command acts on the machine on which it runs, so it cannot use --ssh. Log in, and run it there",
+    );
+  if (api !== undefined && OF_THIS_NODE.includes(name))
+    program.error("this command changes the node of this machine, so it cannot use --api. Run it where that node is");
 }

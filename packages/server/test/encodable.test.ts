@@ -174,7 +174,7 @@ const parts = {
   clock: systemClock,
   rng: systemRng,
   state,
-  catchUp: () => undefined,
+  member: { services: { gateway: { readBarrier: () => undefined } } },
   hasStateVersion: async () => true,
   writes,
   reads: { onServiceChanged: () => undefined },

@@ -1,7 +1,9 @@
 import type { ServiceSpec, StateReader } from "@dister/types";
 import { type OperationInput, type OperationReply, withoutLoopback } from "@dister/types/internal";
+import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Writes } from "../../dispatch/writes.ts";
+import type { Gateway } from "../../gateway/gateway.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
 import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
@@ -11,8 +13,7 @@ import { assertResumable } from "./resume.ts";
 interface ServiceParts extends BalanceParts {
   readonly state: StateReader;
   readonly writes: Writes;
-  /** Resolves when `state` contains every acknowledged write. */
-  readonly catchUp: () => Promise<void> | undefined;
+  readonly member: MemberState<{ readonly gateway: Pick<Gateway, "readBarrier"> }>;
   readonly watches: Pick<MemberWatches, "beforeRead">;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
 }
@@ -43,7 +44,7 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
       ),
     "instance.setMode": async ({ query, body }, call) => {
       if (body.mode === "active" && body.lease === undefined) {
-        await parts.catchUp();
+        await parts.member.services.gateway.readBarrier();
         for (const id of query.id) assertResumable(parts.state, query.name, id);
       }
       const changes = query.id.map((id) => ({ service: query.name, id, ...body }));

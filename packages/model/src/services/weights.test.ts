@@ -4,16 +4,16 @@ import { inConsulUnit, type Weighted, weightOf } from "./weights.ts";
 const file = { names: ["web.json"], digest: "" };
 
 test.each<[string, Omit<Weighted, "weight">, number]>([
-  ["dister's API", { start: "passing" }, 3],
-  ["Consul's API", { machine: "a", start: "passing" }, 300],
-  ["a file of dister", { machine: "a", start: "passing", file }, 3],
-  ["a file of Consul", { machine: "a", start: "passing", file, consul: {} }, 300],
+  ["dister's API", { id: "web", machine: "a" }, 3],
+  ["Consul's API", { id: "web@a", machine: "a" }, 300],
+  ["a file of dister", { id: "web@a", machine: "a", file }, 3],
+  ["a file of Consul", { id: "web@a", machine: "a", file, consul: {} }, 300],
 ])("the weight 3 from %s counts as that many of dister's", (_source, fields, weight) => {
   expect(weightOf({ weight: 3, ...fields })).toBe(weight);
 });
 
 test("a weight for warnings has the unit of its instance", () => {
-  expect(weightOf({ weight: 3, consul: { warningWeight: 2 } }, 2)).toBe(200);
+  expect(weightOf({ id: "web", weight: 3, consul: { warningWeight: 2 } }, 2)).toBe(200);
 });
 
 test("in Consul's unit, a small weight stays above 0", () => {

@@ -1,17 +1,18 @@
 // Consul's default weight is 1, and dister's is 100. An instance keeps the weight that it was given, in the unit of its interface.
 
-import type { InstanceSpec } from "@dister/types/internal";
+import type { InstanceConfig } from "@dister/types/internal";
+import { escapedId } from "./consul-catalog.ts";
 
 const CONSUL_UNIT = 100;
 
-export type Weighted = Pick<InstanceSpec, "weight" | "machine" | "start" | "consul" | "file">;
+export type Weighted = Pick<InstanceConfig, "id" | "weight" | "machine" | "consul" | "file">;
 
 /**
- * Whether an instance was defined in Consul's words. Consul's API sets `machine` and `start`. A service file of either format can
- * have those, so one in Consul's format always has `consul`.
+ * Whether an instance was defined in Consul's words. Consul's API gives it an id of the form `ID@MACHINE`. A service file of either
+ * format does so too, so one in Consul's format always has `consul`.
  */
-export function hasConsulWeight({ machine, start, consul, file }: Weighted): boolean {
-  return consul !== undefined || (machine !== undefined && start !== undefined && file === undefined);
+export function hasConsulWeight({ id, machine, consul, file }: Weighted): boolean {
+  return consul !== undefined || (machine !== undefined && file === undefined && id.endsWith(`@${escapedId(machine)}`));
 }
 
 /** The weight of an instance in dister's unit. @param weight - another weight of that instance, such as the one for a warning. */

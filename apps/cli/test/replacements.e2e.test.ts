@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, request as httpRequest } from "node:http";
+import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -156,7 +156,8 @@ describe("a change between a read and a write", () => {
   /** Runs a line through a relay, which lets another writer go first when the command's write arrives. */
   async function overtaken(line: string, other: () => Promise<unknown>) {
     let first: Promise<unknown> | undefined;
-    await using relay = createServer(async (request, response) => {
+    await using relay = createServer((request, response) => void pass(request, response));
+    async function pass(request: IncomingMessage, response: ServerResponse): Promise<void> {
       if (request.method !== "GET") first ??= other();
       await first;
       const { method, headers } = request;
@@ -165,7 +166,7 @@ describe("a change between a read and a write", () => {
           reply.pipe(response.writeHead(reply.statusCode!, reply.headers)),
         ),
       );
-    });
+    }
     await once(relay.listen(0, "127.0.0.1"), "listening");
     return await dister(`${line} --api http://127.0.0.1:${(relay.address() as AddressInfo).port}`);
   }
@@ -202,4 +203,14 @@ describe("a change between a read and a write", () => {
 test("role set reports no rule as removed that it has stored in another spelling", async () => {
   await dister("role set spelled 'kv:read shop/*'");
   expect(await dister("role set spelled 'kv:read shop/*'")).toMatchObject({ code: 0, err: "" });
+});
+
+test("owner rm reports as kept exactly the keys that stay", async () => {
+  const secretOf = async (name: string) => (await client.tokens.create({ name, rules: ["kv:write"] })).secret;
+  const [alice, bob] = [await secretOf("alice"), await secretOf("bob")];
+  for (const line of ["shared a", "own a", "leased a --ttl 1h"]) await dister(`kv put team/${line}`, alice);
+  for (const line of ["shared b", "leased b"]) await dister(`kv put team/${line}`, bob);
+  const { out } = await dister("owner rm alice --yes");
+  expect(out).toMatch(/2 keys: team\/leased, team\/own\n.*kept, because .*: team\/shared\n$/s);
+  expect((await client.kv.page("team/")).items).toMatchObject([{ key: "team/shared", owner: "bob" }]);
 });

@@ -1,7 +1,7 @@
 import { heirOf } from "@dister/model/access";
 import { instanceKey } from "@dister/model/services";
 import { HAND_OVER_VERSION } from "@dister/store/internal";
-import { LIMITS, type StateReader } from "@dister/types";
+import { LIMITS, type ServiceInstance, type StateReader } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { pageOf } from "../../dispatch/page.ts";
 import type { Writes } from "../../dispatch/writes.ts";
@@ -40,7 +40,7 @@ export function ownerHandlers({ state, reads, writes, hasStateVersion }: OwnerPa
       keys.push(
         ...page
           .filter((record) => record.owner === owner)
-          .map((record) => ({ name: record.key, heir: heirOf(record) })),
+          .map((record) => ({ name: record.key, heir: lastingHeirOf(state, record) })),
       );
       if (keys.length < (after === undefined ? 1 : LIMITS.pageKeysMax)) continue;
       yield keys;
@@ -76,13 +76,22 @@ export function ownerHandlers({ state, reads, writes, hasStateVersion }: OwnerPa
   };
 }
 
+/** A record has no heir if it goes with a lease of its owner, because the removal ends that lease. */
+function lastingHeirOf(
+  state: StateReader,
+  record: Pick<ServiceInstance, "owner" | "author" | "lease">,
+): string | undefined {
+  const lease = record.lease === undefined ? undefined : state.lease(record.lease);
+  return lease !== undefined && lease.owner === record.owner && !lease.keepsKeys ? undefined : heirOf(record);
+}
+
 function instancesOf(state: StateReader, owner: string): Owned[] {
   return state
     .services()
     .flatMap(({ name: service, instances }) =>
       instances
         .filter((one) => one.owner === owner)
-        .map((one) => ({ name: instanceKey({ service, id: one.id }), heir: heirOf(one) })),
+        .map((one) => ({ name: instanceKey({ service, id: one.id }), heir: lastingHeirOf(state, one) })),
     );
 }
 

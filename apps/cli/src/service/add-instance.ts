@@ -53,7 +53,7 @@ export async function addInstance(
 
   const register = (more?: InstanceDefinition) =>
     client.services.register({ name, instances: [{ ...instance, ...more }] }, write);
-  const result = await register({ revision })
+  const result = await register(revision === undefined ? {} : { revision })
     .catch(withoutField("revision", register))
     .catch((error: unknown) => {
       if (!isUnread || !isChangedMeanwhile(error)) return changedMeanwhile(error);

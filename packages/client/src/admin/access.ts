@@ -115,7 +115,10 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
             "revisions",
           ])
           .then(itemsOf),
-      set: (body, options) => caller.call("role.set", { query: { name: body.name }, body }, options),
+      async set(body, options) {
+        assertConditions(body, ["revision"]);
+        return await caller.call("role.set", { query: { name: body.name }, body }, options);
+      },
       remove: (name, options) => caller.call("role.delete", { query: { name } }, options),
     },
   };

@@ -92,7 +92,8 @@ export class Services implements Workload {
   async #add(application: Application): Promise<void> {
     const { client, random } = application;
     const port = ++this.#count;
-    const instance = { id: `i${port}`, host: "127.0.2.1", port, weight: random.pick([1, 2, 5]), checks: [] };
+    // No node runs on that machine, so nothing shows whether the program of an expired instance has ended.
+    const instance = { id: `i${port}`, host: "192.0.2.1", port, weight: random.pick([1, 2, 5]), checks: [] };
     const add = async (): Promise<unknown> => {
       if (random.chance(this.#permanentShare))
         return client.services.register({ name: SERVICE, instances: [instance] });

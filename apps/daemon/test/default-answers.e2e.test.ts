@@ -54,7 +54,7 @@ test("instances without a weight get equal shares, however they were registered"
     Service: { Weights: { Passing: number } };
   }[];
   expect({
-    library: Array.from({ length: 5 }, () => balancer.pick().port).sort(),
+    library: Array.from({ length: 5 }, () => balancer.pick().port!).sort((a, b) => a - b),
     balance: (await client.explainBalance("web")).candidates.map(({ weight }) => weight),
     dns: (await resolver.resolveSrv("web.service.consul")).map(({ weight }) => weight),
     consul: entries.map(({ Service }) => Service.Weights.Passing),

@@ -9,7 +9,7 @@ import type { Restored } from "./restore.ts";
 /** Output of the offline commands. */
 
 const PASSWORDS: Readonly<Record<BackupHead["secrets"], string>> = {
-  none: "none",
+  none: "in plain text like the keys, if checks have any",
   omitted: "omitted, because the cluster had no Secret for encryption",
   encrypted: "encrypted with the Secret of the cluster",
 };
@@ -35,7 +35,7 @@ export function restoredLines({ head, cluster, node, group, directory, passwords
     ...(passwords === "omitted"
       ? ["The passwords and headers of checks are omitted: register the services that need them again."]
       : []),
-    "Registrations and deregistrations at the Consul API of an agent since the backup are gone, because agents do not store them: repeat them. Service files and the library register again by themselves.",
+    "Repeat what was registered or removed at the Consul API of a server since the backup. Client nodes that keep running, service files, and the library register again by themselves.",
     "Start disterd with the same configuration. Then reset the other members (dister node reset), and start them with this node in their Peers.",
     "Do not restore the backup on the other servers: they copy the data from this node.",
   ];

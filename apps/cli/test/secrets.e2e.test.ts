@@ -221,7 +221,7 @@ test.each([
   ["env set nokey --secret DB", SECOND, "dister keypair create nokey"],
   ["env import care --secret APY", `API=${SECOND}`, "APY should be sealed"],
   ["env import care --secret=", `API=${SECOND}`, "takes the name of a variable"],
-  ["env import care", `DB=${SECOND}\nURL=pg://shop:${SECOND}@db.invalid`, "also occurs in URL"],
+  ["env import care", `DB=${SECOND}\nFLAGS=-p${SECOND}`, "also occurs in FLAGS"],
   ["keypair import", SECOND, "is not the line"],
   ["keypair import", "care:AGE-SECRET-KEY-1QQQQ", "damaged or incomplete"],
   ["keypair rotate nokey", "", "has no key pair"],

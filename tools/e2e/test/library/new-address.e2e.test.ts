@@ -10,7 +10,8 @@ const ttlMs = 3_000;
 
 /** Returns a client on a machine whose address the test can change. */
 async function newMachine() {
-  const node = await startTestNode();
+  // The addresses are only texts, so the node must not try their ports.
+  const node = await startTestNode({ Checks: { targets: ["127.0.0.0/8"] } });
   const machine = { address: OLD, errors: [] as string[] };
   const urls = "http://cluster.invalid";
   const client = connect({

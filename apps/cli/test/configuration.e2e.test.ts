@@ -157,7 +157,9 @@ describe("kv edit", () => {
 
   test("writes the value from a private file, and keeps flags and lease", async () => {
     const { lease } = await client.kv.set("k", "blue", { flags: "7", ttlMs: 3_600_000 });
-    expect(await edit('ls -ld "$(dirname "$1")" | grep -q ^drwx------; echo red > "$1"', "-m", "why")).toBe(0);
+    expect(
+      await edit('ls -ld "$(dirname "$1")" | grep -q ^drwx------; echo red > "$1"', "-m", "why", "--show-values"),
+    ).toBe(0);
     expect(await client.kv.record("k")).toMatchObject({ value: "red", flags: "7", lease, message: "why" });
     expect(io.err).toContain("-blue\n+red\n");
     expect(existsSync(dirname(editedPath()))).toBe(false);
@@ -172,8 +174,8 @@ describe("kv edit", () => {
   test("shows the other change after a conflict, and continues with the kept edit", async () => {
     await client.kv.set("k", "1");
     answer("y", () => client.kv.set("k", "2", { message: "theirs" }));
-    expect(await edit('echo mine > "$1"', "-m", "it's mine")).toBe(8);
-    expect(io.err).toContain(" -m 'it'\\''s mine'\n");
+    expect(await edit('echo mine > "$1"', "-m", "it's mine", "--show-values")).toBe(8);
+    expect(io.err).toContain(" --message 'it'\\''s mine'\n");
     expect(io.err).toContain("someone has changed the key (theirs):\n--- k\n+++ k\n@@ -1,1 +1,1 @@\n-1\n+2\n");
     expect([keptEdit(), await stored()]).toEqual(["mine\n", { k: "2" }]);
     io.stdin = Readable.from([]);
@@ -242,7 +244,7 @@ describe.each([
     { where: "with --show-values", isTTY: false, flags: ["--show-values"], shows: true },
   ])("shows a password $where: $shows", async ({ isTTY, CI, flags, shows }) => {
     for (const value of ["old-hunter", "current-hunter"]) await client.kv.set("db/pass", value);
-    const output = new Capture({ ...io.env, CI });
+    const output = new Capture({ ...io.env, CI, EDITOR: "true" });
     for (const stream of [output.stdout, output.stderr]) Object.assign(stream, { isTTY });
     await run(["kv", ...words(), ...flags], output);
     expect((output.out + output.err).includes("hunter")).toBe(shows);

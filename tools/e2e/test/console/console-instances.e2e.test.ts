@@ -124,7 +124,7 @@ describe.runIf(hasBrowser)("the console", () => {
 
   test("shows a weight in Consul's unit with its worth, and gives it that share", async () => {
     const instances = [
-      { id: "consul", checks: [], weight: 1, machine: "vm", start: "passing" },
+      { id: "consul", checks: [], weight: 1, consul: {} },
       { id: "own", checks: [], weight: 300 },
     ] as const;
     await client.services.register({ name: "mixed", instances });

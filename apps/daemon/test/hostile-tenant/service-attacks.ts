@@ -62,7 +62,9 @@ export const SERVICE_ATTACKS = {
   },
   checkBodyCharsMax: {
     "the longest body": largest(LIMITS.checkBodyCharsMax, (size) =>
-      withFields({ checks: [{ ...TTL_CHECK, body: "x".repeat(size) }] }),
+      withFields({
+        checks: [{ type: "http", url: "/", method: "POST", intervalMs: 3_600_000, body: "x".repeat(size) }],
+      }),
     ),
   },
   instanceTagsMax: {

@@ -35,6 +35,11 @@ export function instanceKeyOf(checkKey: string): string {
   return checkKey.slice(0, checkKey.indexOf(" "));
 }
 
+/** Whether the program of an instance must renew a lease or send reports, and so can fall silent without an agent. */
+export function hasTtl({ lease, checks }: Pick<ServiceInstance, "lease" | "checks">): boolean {
+  return lease !== undefined || checks.some(({ type }) => type === "ttl");
+}
+
 /** All instances of all services by key. */
 export class Instances {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;

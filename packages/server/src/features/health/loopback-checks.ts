@@ -1,6 +1,7 @@
 import { type Command, DisterError, type Member, type NodeId } from "@dister/types";
 import { type Check, checksOf, type InstanceConfig } from "@dister/types/internal";
 import { isOwnMachine, urlAddress } from "@dister/types/internal/addresses";
+import { hasTtl } from "./instances.ts";
 
 /** Client addresses of programs on this machine. */
 const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:127.0.0.1"]);
@@ -45,10 +46,8 @@ export function withCheckingMember(
   return { ...command, services };
 }
 
-function isRenewedAtLoopback({ host = "", local, lease, checks }: InstanceConfig): boolean {
-  return (
-    local === undefined && isOwnMachine(host) && (lease !== undefined || checks.some(({ type }) => type === "ttl"))
-  );
+function isRenewedAtLoopback(instance: InstanceConfig): boolean {
+  return instance.local === undefined && isOwnMachine(instance.host ?? "") && hasTtl(instance);
 }
 
 /** The first loopback address at which an instance is checked. */

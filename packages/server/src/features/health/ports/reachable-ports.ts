@@ -3,7 +3,7 @@ import type { Clock, ServiceInstance, StateReader, Timer } from "@dister/types";
 import type { ServiceChange } from "@dister/types/internal";
 import { isOwnMachine, writtenAddress } from "@dister/types/internal/addresses";
 import type { Checker } from "../checker.ts";
-import type { Instances } from "../instances.ts";
+import { hasTtl, type Instances } from "../instances.ts";
 import { PacedQueue } from "./paced-queue.ts";
 
 const CONNECTIONS_PER_SECOND = 100;
@@ -84,12 +84,11 @@ export class ReachablePorts {
 
   /** Undefined if the leader has no reason to connect to the instance. Loopback would be the server's own machine. */
   #addressOf(instance: ServiceInstance): string | undefined {
-    const { agent, host, port, away, portFailure, health, lease, checks } = instance;
+    const { agent, host, port, away, portFailure, health } = instance;
     if (!this.#isEnabled || !host || !port || portFailure || isOwnMachine(host)) return undefined;
     if (health === "silent") return writtenAddress(host, port);
     if (away || isAbsent(instance)) return undefined;
-    const hasTtl = lease !== undefined || checks.some(({ type }) => type === "ttl");
-    if (agent === undefined) return hasTtl ? writtenAddress(host, port) : undefined;
+    if (agent === undefined) return hasTtl(instance) ? writtenAddress(host, port) : undefined;
     const machine = this.#parts.state.machineOfAgent(agent);
     // An agent at loopback runs on the only machine of its cluster, with which the leader ends too.
     return machine === undefined || isOwnMachine(machine.address) ? undefined : writtenAddress(host, port);

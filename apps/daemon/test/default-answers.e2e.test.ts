@@ -85,7 +85,11 @@ test("a client node gives the revisions that the servers take, for instances fro
   const at = await cluster.add({ Role: "client" });
   await cluster.ready();
   await using client = connect({ urls: cluster.url(at) });
-  const { instances } = (await client.services.get("web", { revisions: true }))!;
+  const copy = (await client.services.get("web", { revisions: true }))!;
+  const { instances } = copy;
+  await client.services.register({ ...copy, slowStartMs: 1 });
+  const outdated = client.services.register({ ...copy, slowStartMs: 2 });
+  await expect(outdated).rejects.toMatchObject({ details: { condition: "revision" } });
   const changed = (weight: number) => ({ name: "web", instances: instances.map((one) => ({ ...one, weight })) });
   await client.services.register(changed(2));
   await expect(client.services.register(changed(3))).rejects.toMatchObject({ details: { condition: "revision" } });

@@ -73,6 +73,7 @@ const PROTECTING: [method: string, fields: string[], toArguments?: (field: Field
   ["releaseLock", ["token"]],
   ["services.register", ["lease", "revision"], inInstance],
   ["services.replace", ["lease", "revision"], inInstance],
+  ["services.register", ["revision"], (field) => [{ name: "s", instances: [], ...field }]],
   ["services.setMode", ["lease"], (field) => [{ name: "s", id: "a", mode: "draining", ...field }]],
   ["tokens.create", ["ttlMs", "quota"], (field) => [{ name: "t", ...field }]],
   ["roles.set", ["revision"], (field) => [{ name: "r", rules: [], ...field }]],

@@ -9,7 +9,7 @@ export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, isPurge, restampCommand } from "./commands.ts";
 export { HAND_OVER_VERSION } from "./owners/hand-over.ts";
 export { LAST_RESORT_END_VERSION } from "./services/commands.ts";
-export { instanceRevision } from "./services/instance-revisions.ts";
+export { instanceRevision, serviceRevision } from "./services/revisions.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";

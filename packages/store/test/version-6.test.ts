@@ -1,6 +1,6 @@
 // The rules of state version 6 for the history of keys, for the removal of an owner, for the delays of locks, and for conditional writes.
 
-import { type Command, ENTRY_KIND } from "@dister/types";
+import { type Command, ENTRY_KIND, type ServiceSpec } from "@dister/types";
 import {
   ANONYMOUS,
   encodeMembership,
@@ -12,7 +12,7 @@ import {
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
-import { instanceRevision, roleRevision } from "../src/internal.ts";
+import { instanceRevision, roleRevision, serviceRevision } from "../src/internal.ts";
 import { addToken, run } from "./callers.ts";
 import { open, transfer } from "./harness.ts";
 
@@ -224,6 +224,8 @@ describe("a write with a revision", () => {
     } as const;
     const times = { definedIndex: 1, position: 0, sinceMs: 0, statusChangedAtMs: 0 };
     expect(instanceRevision("web", { ...stored, ...times })).toMatchInlineSnapshot(`"0d9c6e4dd265f70e8b4c"`);
+    const service = { settings: { name: "web", forgetMs: 60_000 }, instances: [{ id: "b" }, { id: "a" }] };
+    expect(serviceRevision(service)).toMatchInlineSnapshot();
   });
 
   test.each(["instanceSet", "serviceSet"] as const)(
@@ -255,6 +257,34 @@ describe("a write with a revision", () => {
     expect(await conditionOf(store, register(instance({ revision })))).toBe("revision");
     await run(store, "alice", { type: "serviceDelete", names: ["web"] });
     expect(await conditionOf(store, register(instance({ revision })))).toBeUndefined();
+  });
+
+  describe("of a service", () => {
+    const web = (ids: string, more: Partial<ServiceSpec> = {}): ServiceSpec[] => [
+      { name: "web", instances: [...ids].map((id) => instance({ id })), ...more },
+    ];
+    const read = { slowStartMs: 1 };
+    const later = { slowStartMs: 2 };
+
+    test.each([
+      ["keeps later settings", "instanceSet", web("ab", later), web("ab", read), "revision"],
+      ["keeps later settings that it leaves out", "serviceSet", web("ab", later), web("ab"), "revision"],
+      ["keeps a later instance", "serviceSet", web("c"), web("ab", read), "revision"],
+      ["changes the settings beside a later instance", "instanceSet", web("c"), web("ab", later), undefined],
+      ["registers beside later settings", "instanceSet", web("", later), web("c"), undefined],
+      ["repeats a later change", "serviceSet", web("c", later), web("abc", later), undefined],
+      ["removes an instance that its reader has seen", "serviceSet", web("ab"), web("a"), undefined],
+    ] as const)("%s", async (_name, type, meanwhile, edited, condition) => {
+      const store = await start();
+      await run(store, "alice", { type: "serviceSet", services: web("ab", read) });
+      const { instances, ...settings } = store.service("web")!;
+      const revision = serviceRevision({ settings, instances });
+      await run(store, "alice", { type: "instanceSet", services: meanwhile });
+      const before = store.service("web");
+      expect(await conditionOf(store, { type, services: [{ ...edited[0]!, revision }] })).toBe(condition);
+      if (condition !== undefined) expect(store.service("web")).toEqual(before);
+      expect(store.service("web")).not.toHaveProperty("revision");
+    });
   });
 
   test("reveals nothing about the password of a check", async () => {

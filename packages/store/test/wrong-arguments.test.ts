@@ -24,6 +24,7 @@ const TRUSTING = [
   "memberIdByName",
   "restampCommand",
   "roleRevision",
+  "serviceRevision",
 ];
 
 const MEMBERSHIP = { ...someMembership(1), stateVersion: STATE_VERSION };

@@ -32,7 +32,7 @@ export function asOriginal(service: Service): unknown {
   return { ...original, node: [...original.node] };
 }
 
-/** The instances have their revisions, so that an edited copy cannot undo another change. */
+/** The service and its instances have their revisions, so that an edited copy cannot undo another change. */
 export async function getService(client: Client, name: string, view = asItIs): Promise<Reply> {
   const { value: service, metadata } = await serviceNamed(client, name, { revisions: view === asItIs });
   return withMetadataText(indented(view(service)), metadata);

@@ -118,6 +118,7 @@ export interface ServicesClient {
 /** Returns the definitions as a list. The node validates their fields, but never sees one that is undefined. */
 function definitions(services: ServiceDefinition | readonly ServiceDefinition[]): ServiceDefinition[] {
   const list = [services].flat();
+  for (const service of list) assertConditions(service, ["revision"]);
   for (const instance of list.flatMap((service) => service?.instances ?? []))
     assertConditions(instance, ["lease", "revision"]);
   return list;

@@ -15,7 +15,7 @@ export function withoutFieldsOfVersion6(command: Command): Command {
     }
     case "serviceSet":
     case "instanceSet": {
-      const services = command.services.map((service) => ({
+      const services = command.services.map(({ revision: _ofService, ...service }) => ({
         ...service,
         instances: service.instances.map(({ revision: _revision, ...instance }) => instance),
       }));

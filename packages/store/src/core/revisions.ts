@@ -6,11 +6,12 @@ import { compareText } from "@dister/model/collections";
 import { NO_REVISION } from "@dister/types/internal";
 import { conflict } from "./command.ts";
 
-/** The first state version in which a write of an instance or a role can have a condition. */
+/** The first state version in which a write of a service, an instance, or a role can have a condition. */
 export const REVISIONS_VERSION = 6;
 
 const NAME_CHARS = 6;
 const CONTENT_CHARS = 14;
+export const REVISION_CHARS = NAME_CHARS + CONTENT_CHARS;
 
 /** A record of a kind and a name, such as `the role shop`, with its content if it exists. */
 export interface Revised {

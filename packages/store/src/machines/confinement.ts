@@ -83,7 +83,8 @@ function namesOnly(node: string, service: string, { id, machine = node }: Instan
   return [machine, ...id.split("@").slice(1)].every((name) => name.toLowerCase() === node);
 }
 
-function changesSettings(state: State, { name, instances: _instances, ...settings }: ServiceSpec): boolean {
+function changesSettings(state: State, service: ServiceSpec): boolean {
+  const { name, instances: _instances, revision: _revision, ...settings } = service;
   const stored = state.services.get(name)?.record;
   return Object.entries(settings).some(
     ([key, value]) => !isDeepStrictEqual(value, stored?.[key as keyof typeof settings]),

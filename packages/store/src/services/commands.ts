@@ -16,7 +16,7 @@ import { type Codec, choice, constant, convert, refine, text, uint } from "../co
 import { list, optional, struct } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
-import { REVISIONS_VERSION } from "../core/revisions.ts";
+import { REVISION_CHARS, REVISIONS_VERSION } from "../core/revisions.ts";
 import { changeInstances, deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
 import { definitionJson, parseDefinition, SETTINGS } from "./definition.ts";
 import { withoutLastResort, withPortFailure } from "./instance-changes.ts";
@@ -43,7 +43,11 @@ const DEFINITIONS = refine(list(DEFINITION, INSTANCES_MAX), (instances) => {
 });
 
 const SERVICES = list(
-  struct<ServiceSpec>({ ...SETTINGS, instances: DEFINITIONS as Codec<InstanceConfig[]> }),
+  struct<ServiceSpec>({
+    ...SETTINGS,
+    instances: DEFINITIONS as Codec<InstanceConfig[]>,
+    revision: optional(text(0, 2 * REVISION_CHARS)),
+  }),
   LIMITS.servicesPerWriteMax,
 );
 
@@ -131,6 +135,7 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
 };
 
 function versionOfServices({ services }: { readonly services: readonly ServiceSpec[] }): number {
-  const isConditional = services.some(({ instances }) => instances.some(({ revision }) => revision !== undefined));
+  const hasRevision = ({ revision }: { readonly revision?: string | undefined }): boolean => revision !== undefined;
+  const isConditional = services.some((service) => hasRevision(service) || service.instances.some(hasRevision));
   return isConditional ? REVISIONS_VERSION : 1;
 }

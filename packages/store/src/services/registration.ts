@@ -5,8 +5,8 @@ import { conflict, Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { afterEvent } from "./health.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
-import { assertInstanceRevision } from "./instance-revisions.ts";
 import { onItsMachine } from "./on-its-machine.ts";
+import { assertInstanceRevision, assertServiceRevision } from "./revisions.ts";
 import { type Context, ServiceEdit } from "./service-edit.ts";
 import { countInstance, countService, type StoredService } from "./services.ts";
 
@@ -85,11 +85,18 @@ class Registration {
    * @throws Rejection if a redacted secret has no stored value, if the instances are too many or too large, or if settings
    * alone misspell the name of a service.
    */
-  add({ instances, ...given }: ServiceSpec): void {
+  add({ instances, revision, ...given }: ServiceSpec): void {
     if (instances.length === 0) this.#assertSpelling(given.name);
     const settings = { ...this.#settings, ...given };
+    // A copy of a service that no longer exists, or never has in this cluster, creates it.
+    if (this.#old !== undefined && revision !== undefined) {
+      const stored = { settings: this.#old.record, instances: this.#old.instances.values() };
+      assertServiceRevision(revision, stored, {
+        settings,
+        instances: this.#base === undefined ? instances : undefined,
+      });
+    }
     for (const conditional of instances) {
-      // A copy of a service that no longer exists, or never has in this cluster, creates it.
       if (this.#old !== undefined)
         assertInstanceRevision(given.name, conditional, this.#old.instances.get(conditional.id));
       const { revision: _revision, ...config } = conditional;

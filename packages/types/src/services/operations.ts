@@ -82,7 +82,9 @@ export const SERVICE_OPERATIONS = {
   "service.get": operation({
     ...readsNamed,
     summary: "Returns a service with its instances",
-    query: ServiceQuerySchema.safeExtend({ revisions: booleanText.describe("Adds the `revision` of each instance.") }),
+    query: ServiceQuerySchema.safeExtend({
+      revisions: booleanText.describe("Adds the `revision` of the service, and of each instance."),
+    }),
     reply: ServiceViewSchema,
     waitMs: pollMs,
   }),

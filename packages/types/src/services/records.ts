@@ -137,7 +137,7 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
 }
 
 /** What a registration defines for a service as a whole. */
-export type ServiceSettings = Omit<ServiceSpec, "instances">;
+export type ServiceSettings = Omit<ServiceSpec, "instances" | "revision">;
 
 /** A service in the state machine, without its instances, which are records of their own. */
 export interface ServiceRecord extends ServiceSettings, Writers {
@@ -181,5 +181,7 @@ export interface InstanceView extends Readonly<Omit<InstanceConfig, "checks">> {
 
 /** A service as API replies show it. */
 export interface ServiceView extends Readonly<ServiceSettings> {
+  /** Only from a read with `revisions`. A write that has it undoes no later change of the settings, and removes no later instance. */
+  readonly revision?: string | undefined;
   readonly instances: readonly InstanceView[];
 }

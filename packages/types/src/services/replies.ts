@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
+import { serviceRevision } from "../schema/revision.ts";
 import type { BalanceExplanation } from "./balance.ts";
 import { CHECK_FIELDS, CheckTypeSchema } from "./check-schema.ts";
 import type { ServiceChecks } from "./checks.ts";
@@ -49,7 +50,7 @@ export const InstanceViewSchema: z.ZodType<InstanceView> = z
 export const SettingsViewSchema: z.ZodType<ServiceSettings> = z.object(SETTINGS_FIELDS).meta({ id: "ServiceSettings" });
 
 export const ServiceViewSchema: z.ZodType<ServiceView> = z
-  .object({ ...SETTINGS_FIELDS, instances: listOf(InstanceViewSchema) })
+  .object({ ...SETTINGS_FIELDS, revision: serviceRevision.optional(), instances: listOf(InstanceViewSchema) })
   .meta({ id: "Service" });
 
 /**

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { isOwnMachine } from "../addresses/own-machine.ts";
 import { LIMITS } from "../base/limits.ts";
+import { serviceRevision } from "../schema/revision.ts";
 import { type CheckConfig, isCheckUrl, pointToChecks } from "./check-schema.ts";
 import { CHECK_TYPES, checkTypesWith, hasCheckField } from "./check-types.ts";
 import { boolean, forgetTime, integer, text } from "./field-schemas.ts";
@@ -94,7 +95,7 @@ const instances = z
 
 /** A registered service. Every instance has an id. */
 export const ServiceSpecSchema = z
-  .strictObject({ ...SETTINGS_FIELDS, instances }, { error: pointToChecks })
+  .strictObject({ ...SETTINGS_FIELDS, revision: serviceRevision.optional(), instances }, { error: pointToChecks })
   .superRefine((service, context) => {
     if (service.instances.length === 0 && !hasSettings(service)) {
       context.addIssue({

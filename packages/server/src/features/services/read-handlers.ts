@@ -1,6 +1,6 @@
 import { mapLazily } from "@dister/model/collections";
 import { isHealthy, listed, viewInstance, viewService, viewSettings } from "@dister/model/services";
-import { instanceRevision } from "@dister/store/internal";
+import { instanceRevision, serviceRevision } from "@dister/store/internal";
 import { LIMITS, type Service, type ServiceInstance } from "@dister/types";
 import type { OperationInput, ServiceView } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
@@ -79,7 +79,8 @@ function shortened(page: Page<Service>): Page<Service> {
 
 function withRevisions({ instances, ...record }: Service): Lazy<ServiceView> {
   const view = (one: ServiceInstance) => ({ ...viewInstance(one), revision: instanceRevision(record.name, one) });
-  return { ...viewSettings(record), instances: mapLazily(instances, view) };
+  const revision = serviceRevision({ settings: record, instances });
+  return { ...viewSettings(record), revision, instances: mapLazily(instances, view) };
 }
 
 /** Returns the API view of a service. A long list of instances is converted lazily, while it is encoded. */

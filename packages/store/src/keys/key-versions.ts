@@ -108,14 +108,29 @@ export class KeyVersions {
     for (const version of this.#byKey.get(key) ?? []) if (version.record.lease !== undefined) this.#remove(version);
   }
 
-  /** Gives an owner's versions of existing keys to other owners. @param heirs - the new owner of each key. */
+  /** Returns the newest of an owner's versions of each key. */
+  newestOf(owner: Owner): KvRecord[] {
+    const newest = new Map<string, KvRecord>();
+    for (let version = this.#byOwner.get(owner)?.oldest; version !== undefined; version = version.newer) {
+      const { key } = version.record;
+      newest.getOrInsertComputed(
+        key,
+        () => this.#byKey.get(key)!.findLast((one) => one.record.owner === owner)!.record,
+      );
+    }
+    return [...newest.values()];
+  }
+
+  /** Gives an owner's versions of some keys to other owners. @param heirs - the new owner of each key. */
   handOver(owner: Owner, heirs: ReadonlyMap<string, string>): void {
     for (const [key, heir] of heirs) {
       const versions = this.#byKey.get(key)?.map((old) => {
         if (old.record.owner !== owner) return old;
         const version = newVersion({ ...old, record: { ...old.record, owner: heir } });
+        const isDeleted = this.#byOwner.get(owner)!.deleted.has(old);
         this.#unlink(old);
         this.#link(version);
+        this.#mark(version, isDeleted);
         return version;
       });
       if (versions !== undefined) this.#byKey.set(key, versions);

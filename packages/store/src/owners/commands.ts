@@ -16,7 +16,7 @@ import {
 import { deleteMachine } from "../machines/commands.ts";
 import type { RequestIds } from "../requests/request-ids.ts";
 import { deleteInstances, deleteServices } from "../services/apply-services.ts";
-import { handOverKeys, handOverServices } from "./hand-over.ts";
+import { handOverKeys, handOverServices, handOverVersions } from "./hand-over.ts";
 
 type OwnersState = LeasesState & { readonly requests: RequestIds };
 type Context = ApplyContext<OwnersState>;
@@ -42,6 +42,7 @@ const STEPS = [
   deleteSomeInstances,
   deleteSomeMachines,
   deleteSomeServices,
+  ({ state }: Context, owner: string) => handOverVersions(state, owner),
   forgetAllVersions,
   forgetSomeRequests,
 ];

@@ -27,6 +27,18 @@ export function handOverKeys(state: State, owner: string, keys: readonly string[
   state.versions.handOver(owner, heirs);
 }
 
+/** Does the same for the versions that outlast their key: the newest of them decides. @returns the number of these keys. */
+export function handOverVersions({ versions, membership }: State, owner: string): number {
+  if (stateVersionOf(membership) < HAND_OVER_VERSION) return 0;
+  const heirs = new Map<string, string>();
+  for (const record of versions.newestOf(owner)) {
+    const heir = heirOf(record);
+    if (heir !== undefined) heirs.set(record.key, heir);
+  }
+  versions.handOver(owner, heirs);
+  return heirs.size;
+}
+
 /** Does the same for all instances and services of an owner. @returns their number. */
 export function handOverServices({ services, membership }: State, owner: string): number {
   if (stateVersionOf(membership) < HAND_OVER_VERSION) return 0;

@@ -227,6 +227,8 @@ test("lock release takes a lock only from the holder with the given token", asyn
     8, 0, 0,
   ]);
   expect(io.out).toBe(`released, token ${token}\nthe lock is not held\n`);
+  await run(["lock", "ls", "job"], io);
+  expect(io.out).toMatch(/^job .* delayed$/m);
   // Log ids are this long after a restore.
   expect(await release("--if-token", "630720240510000")).toBe(8);
 });

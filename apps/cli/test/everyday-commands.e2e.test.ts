@@ -33,7 +33,7 @@ test.each<[string, RegExp]>([
   ["kv list app/", /app\/port/],
   ["kv delete missing", /^ok/],
   ["service list", /web/],
-  ["lock ls", /^Name +Value +Token +Lease +Waiting\nnightly +me +\d+ +\d+ +0\n$/],
+  ["lock ls", /^Name +Value +Token +Lease +Waiting +State\nnightly +me +\d+ +\d+ +0 +held\n$/],
   ["lock list other", /^no locks\n$/],
   ["lease ls", /^Id +Owner +TTL +Left +Keys +Instances\n\d+ +\S+ +15s /],
   ["audit", /^Time +Token|^no records/],

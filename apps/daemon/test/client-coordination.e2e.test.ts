@@ -53,10 +53,13 @@ test("releaseLock aborts the signal of the holder, and the next one gets the loc
   await expect(operator.lock("job", { waitMs: 0 })).rejects.toMatchObject({ code: "DISTER_ERR_LOCK_HELD" });
   expect(await operator.releaseLock("job")).toBeNull();
 
-  await clientAt(0).lock("stuck/short", { ttlMs: 3_600_000, delayMs: 200 });
+  const ttlMs = 8_000;
+  await clientAt(0).lock("stuck/short", { ttlMs });
   const next = operator.lock("short");
+  const startMs = performance.now();
   await operator.releaseLock("short");
   await (await next).release();
+  expect(performance.now() - startMs).toBeGreaterThan(ttlMs - 100);
 });
 
 test("the message of a write reaches reads, the history, and watches", async () => {

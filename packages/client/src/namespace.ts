@@ -67,7 +67,8 @@ export interface Namespace {
   /** Returns the holder of a lock, which is the leader of an election; null for none. */
   holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
   /**
-   * Takes a stuck lock away from its holder, whose signal aborts. The next waiter gets the lock after the holder's `delayMs`.
+   * Takes a stuck lock away from its holder, whose signal aborts. A holder that is cut off notices that only when its TTL has
+   * passed. So the next waiter gets the lock after that TTL, but at most a minute, and then the holder's `delayMs`.
    * Needs the rights to read and write the name, and either `admin` or a token with the same name as the holder's token.
    * @returns the former holder; null for a free lock.
    * @throws DisterError `DISTER_ERR_CONFLICT` if the lock is not held with `token`, or has changed its holder during the call.

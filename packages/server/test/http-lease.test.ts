@@ -94,6 +94,20 @@ describe("a lock", () => {
     expect(await call("POST", path, { ttlMs: 60_000 })).toMatchObject({ status });
   });
 
+  it("is not called held during its delay", async () => {
+    const path = "/api/v1/locks/taken";
+    const { body } = await call("POST", path, { ttlMs: 60_000, delayMs: 3_600_000 });
+    await call("DELETE", `${path}?lease=${body.lease}&force=true`);
+    expect((await call("GET", path)).body).toEqual({ name: "taken", holder: null, waiting: 0, isDelayed: true });
+    for (const query of ["", "?waitMs=1"]) {
+      expect((await call("POST", path + query, { ttlMs: 60_000 })).body).toMatchObject({
+        code: "DISTER_ERR_LOCK_HELD",
+        detail: "lock 'taken' has no holder, but stays blocked until its last holder has had time to stop",
+        details: { name: "taken", isDelayed: true },
+      });
+    }
+  });
+
   it("has one holder, and waiting requests get it in their order, with increasing tokens (C4)", async () => {
     const first = await call("POST", "/api/v1/locks/l", { ttlMs: 60_000, value: "first" });
     expect(await call("POST", "/api/v1/locks/l", { ttlMs: 60_000 }, 1)).toMatchObject({

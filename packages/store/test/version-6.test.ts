@@ -105,15 +105,15 @@ async function removeOwner(store: Store, owner: string, keys: string[]): Promise
 }
 
 describe("the delay of a lock", () => {
-  const claim = (delayMs: number) =>
-    txn([{ type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs, waits: true }], { ttlMs: 1_000 });
+  const claim = (delayMs: number, ttlMs = 1_000) =>
+    txn([{ type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs, waits: true }], { ttlMs });
   const end = (lease: number, isExpiry = false): Command => ({ type: "leaseEnd", leases: [lease], isExpiry });
   const isGranted = (store: Store) => store.lock("l")!.claims[0]!.token > 0;
 
   /** Returns a store in which `holder` has the lock, and bob waits for it. */
-  async function contended({ version = 6, holder = "alice", delayMs = 6_000 }) {
+  async function contended({ version = 6, holder = "alice", delayMs = 6_000, ttlMs = 1_000 }) {
     const store = await start(version);
-    const { logId: lease } = await run(store, holder, claim(delayMs));
+    const { logId: lease } = await run(store, holder, claim(delayMs, ttlMs));
     await run(store, "bob", claim(0));
     return { store, lease };
   }
@@ -141,6 +141,43 @@ describe("the delay of a lock", () => {
   ])("does not start if a lease of %s is ended by %s, who can be its holder", async (holder, caller) => {
     const { store, lease } = await contended({ holder });
     await run(store, caller, end(lease));
+    expect(isGranted(store)).toBe(true);
+  });
+
+  const TAKINGS: Record<string, (lease: number) => Command> = {
+    "a forced release": (lease) => txn([{ type: "unlock", name: "l", lease, isForced: true }]),
+    "the end of its lease by another name": (lease) => end(lease),
+    "the removal of its owner": () => ({ type: "ownerRemove", owner: "alice", keys: [] }),
+  };
+
+  test.each(Object.entries(TAKINGS))("includes the holder's TTL, up to a minute, after %s", async (_name, take) => {
+    for (const [ttlMs, delayMs, totalMs] of [
+      [15_000, 0, 15_000],
+      [15_000, 6_000, 21_000],
+      [3_600_000, 0, 60_000],
+    ] as const) {
+      const { store, lease } = await contended({ ttlMs, delayMs });
+      await run(store, "bob", take(lease));
+      expect([isGranted(store), store.lock("l")!.delayedUntilMs]).toEqual([false, store.logTimeMs() + totalMs]);
+    }
+  });
+
+  test.each(Object.entries(TAKINGS))(
+    "does not include the TTL below state version 6, after %s",
+    async (_name, take) => {
+      const { store, lease } = await contended({ version: 5, delayMs: 0 });
+      await run(store, "bob", take(lease));
+      expect(isGranted(store)).toBe(true);
+    },
+  );
+
+  test.each<[string, (lease: number) => Command]>([
+    ["a release", (lease) => txn([{ type: "unlock", name: "l", lease }])],
+    ["the end of the lease by its owner", (lease) => end(lease)],
+    ["an expiry", (lease) => end(lease, true)],
+  ])("does not include the TTL after %s", async (_name, release) => {
+    const { store, lease } = await contended({ delayMs: 0 });
+    await run(store, "alice", release(lease));
     expect(isGranted(store)).toBe(true);
   });
 
@@ -183,6 +220,19 @@ describe("the removal of an owner", () => {
     expect(Object.values(store.usage("alice").used).filter((amount) => amount !== 0)).toEqual([]);
   });
 
+  test.each([
+    { version: 6, writers: ["alice", "bob"], kept: ["alice", "bob"] },
+    { version: 6, writers: ["alice", "bob", "alice"], kept: [] },
+    { version: 5, writers: ["alice", "bob"], kept: [] },
+  ])("keeps $kept of a deleted key that $writers wrote, at state version $version", async (one) => {
+    const store = await start(one.version);
+    for (const name of one.writers) await run(store, name, put(name));
+    await run(store, "bob", { type: "kvDelete", keys: ["k"] });
+    await removeOwner(store, "alice", []);
+    expect([earlier(store), store.usage("bob").used.versions]).toEqual([one.kept, one.kept.length]);
+    expect(store.owners()).not.toContain("alice");
+  });
+
   test("removes all of it below state version 6", async () => {
     const store = await start(5);
     await run(store, "alice", put("first"));
@@ -195,10 +245,12 @@ describe("the removal of an owner", () => {
     const writes = fc.array(fc.tuple(fc.constantFrom("alice", "carol"), fc.constantFrom("a", "b", "c", "d")), {
       maxLength: 30,
     });
-    const property = fc.asyncProperty(writes, writes, async (before, after) => {
+    const deletions = fc.subarray(["a", "b", "c", "d"]);
+    const property = fc.asyncProperty(writes, deletions, writes, async (before, deleted, after) => {
       const [store, copy] = [await start(), await open()];
       await addToken(store, "carol", { quota: { versions: 6 } });
       for (const [name, key] of before) await run(store, name, { type: "kvSet", pairs: [[key, name]] });
+      for (const key of deleted) await run(store, "carol", { type: "kvDelete", keys: [key] });
       await removeOwner(store, "alice", ["a", "b", "c", "d"]);
       await transfer(store, copy);
       for (const one of [store, copy])

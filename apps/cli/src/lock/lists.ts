@@ -5,8 +5,12 @@ import { simpleTable } from "../terminal/table.ts";
 
 export async function listLocks(client: Client, prefix: string): Promise<Reply> {
   const data = await client.locks({ prefix });
-  const rows = data.map(({ name, holder, waiting }) => [name, holder?.value, holder?.token, holder?.lease, waiting]);
-  return { data, text: simpleTable(["Name", "Value", "Token", "Lease", "Waiting"], rows) ?? "no locks" };
+  const rows = data.map(({ name, holder, waiting }) => {
+    // A lock without a holder is listed only during its delay.
+    const state = holder === null ? "delayed" : "held";
+    return [name, holder?.value, holder?.token, holder?.lease, waiting, state];
+  });
+  return { data, text: simpleTable(["Name", "Value", "Token", "Lease", "Waiting", "State"], rows) ?? "no locks" };
 }
 
 export async function listLeases(client: Client): Promise<Reply> {

@@ -87,11 +87,11 @@ async function acquire(client: Client, request: LockRequest, signal: AbortSignal
   }
 }
 
-/** Returns the end of the note on a wait. It is empty between two holders, and if the token cannot read the lock. Never rejects. */
+/** Returns the end of the note on a wait. It is empty if the token cannot read the lock. Never rejects. */
 async function reasonToWait(client: Client, name: string): Promise<string> {
   try {
     const holder = await client.holder(name, { timeoutMs: HOLDER_MS });
-    if (holder === null) return "";
+    if (holder === null) return ", which has no holder, but stays blocked until its last holder has had time to stop";
     return `, which is held${holder.value && ` by ${holder.value}`} with the fencing token ${holder.token}`;
   } catch (error) {
     return isDisterError(error, "DISTER_ERR_DENIED") ? "" : `. The cluster does not answer; check with "dister status"`;

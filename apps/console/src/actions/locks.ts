@@ -14,7 +14,7 @@ export function releaseLock(name: string, holder: Holder): Action {
   return {
     verb: "Release",
     title: `Take the lock ${name} from ${holderName(holder)}?`,
-    effect: `The next waiter gets the lock. Nothing happens if the lock is no longer held with the fencing token ${token}.`,
+    effect: `The next waiter gets the lock after the holder has had time to stop. Nothing happens if the lock is no longer held with the fencing token ${token}.`,
     disabledReason: denied("kv:write", name),
     isDestructive: true,
     warning: () =>

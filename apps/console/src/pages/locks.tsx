@@ -54,7 +54,7 @@ export function LocksPage() {
               empty={search ? "No lock matches." : "No lock is in use."}
               columns={[
                 ["Name", ({ name }) => <strong title={visible(name)}>{visible(name)}</strong>],
-                ["Holder", ({ holder }) => (holder ? visible(holderName(holder)) : "none")],
+                ["Holder", ({ holder }) => (holder ? visible(holderName(holder)) : "none, blocked for a while")],
                 ["Fencing token", ({ holder }) => <code>{holder?.token}</code>, "optional"],
                 ["Waiting", ({ waiting }) => waiting, "number optional"],
                 [

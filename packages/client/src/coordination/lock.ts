@@ -17,7 +17,7 @@ export interface LockOptions extends LeaseOptions {
    * `timeoutMs`.
    */
   readonly waitMs?: number | undefined;
-  /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
+  /** Milliseconds that the work needs to stop once the lock is lost. The next holder waits that much longer. Default: 0. */
   readonly delayMs?: number;
 }
 

@@ -27,6 +27,8 @@ const LEASE_BYTES = 400;
 const DEPENDENCY_BYTES = 150;
 /** The first state version in which the delay of a lock also holds when somebody else ends the lease of its holder. */
 export const KEPT_DELAY_VERSION = 6;
+/** The longest time that a holder gets to notice that its lock was taken. A dead holder must not block the lock for a day. */
+const NOTICE_MS_MAX = 60_000;
 
 /** Adds a lease to its owner's usage (`sign` 1), or subtracts it (`sign` -1). */
 export function countLease(tally: Tally, { owner, name = "", instances = [] }: Omit<Lease, "id">, sign: 1 | -1): void {
@@ -110,13 +112,23 @@ function releaseKeysAndLocks(context: Context, lease: Lease, cause: Cause): void
 }
 
 /** Returns when the delays of a lease's locks start, in milliseconds from now; undefined if the holder itself has ended the lease. */
-function waitBeforeDelay({ state, caller }: Context, { owner = ANONYMOUS, ttlMs }: Lease, cause: Cause) {
+function waitBeforeDelay(context: Context, lease: Lease, cause: Cause): number | undefined {
+  const { state, caller } = context;
+  const { owner = ANONYMOUS } = lease;
   if (cause === "expiry") return 0;
   if (stateVersionOf(state.membership) < KEPT_DELAY_VERSION) return undefined;
-  // A holder whose token was revoked cannot learn of the removal, and stops only when its TTL has passed.
-  if (cause === "removal") return ttlMs;
   // A program that has taken a lock without a token can release it with one.
-  return owner !== ANONYMOUS && caller !== undefined && caller !== owner ? 0 : undefined;
+  const isByOther = owner !== ANONYMOUS && caller !== undefined && caller !== owner;
+  return cause === "removal" || isByOther ? noticeMs(context, lease.id) : undefined;
+}
+
+/**
+ * Returns how long the holder of a lease can go on believing in a lock that somebody else has taken from it, in milliseconds. A
+ * holder that is cut off, or whose token was revoked, hears nothing, and stops only when its TTL has passed.
+ */
+export function noticeMs({ state }: Context, id: LeaseId): number {
+  if (stateVersionOf(state.membership) < KEPT_DELAY_VERSION) return 0;
+  return Math.min(state.leases.get(id)?.ttlMs ?? 0, NOTICE_MS_MAX);
 }
 
 /** Returns how many things depend on a lease: keys, service instances, and locks that the lease holds or waits for. */

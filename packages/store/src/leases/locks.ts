@@ -104,8 +104,8 @@ export class Locks {
 
   /**
    * Removes the claim of a lease, and grants the lock to the next claim unless the lock is delayed.
-   * @param waitMs - given if an expiry or an operator removes the claim. If the claim held the lock and has a delay, the lock is
-   *   then delayed by both.
+   * @param waitMs - given if an expiry or an operator removes the claim. If the claim held the lock, the lock is then delayed by
+   *   this time and the delay of the claim.
    * @returns the changed lock; null if the lock no longer exists; undefined if the lease had no claim.
    */
   release(name: string, lease: LeaseId, now: Timestamp, waitMs?: number): Lock | null | undefined {
@@ -114,7 +114,7 @@ export class Locks {
     if (lock === undefined || claim === undefined) return undefined;
     this.#count(name, claim, -1);
     const rest = { ...lock, claims: lock.claims.filter((one) => one !== claim) };
-    const isDelayed = waitMs !== undefined && claim.token > 0 && claim.delayMs > 0;
+    const isDelayed = waitMs !== undefined && claim.token > 0 && waitMs + claim.delayMs > 0;
     const { owner } = this.#leases.get(lease)!;
     return this.#put(granted(isDelayed ? delayed(rest, now.logTimeMs + waitMs + claim.delayMs, owner) : rest, now));
   }

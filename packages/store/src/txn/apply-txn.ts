@@ -9,7 +9,7 @@ import {
 import type { ApplyContext } from "../core/command.ts";
 import { deleteKeys, putKey } from "../keys/key-changes.ts";
 import { listedRanges } from "../keys/key-range.ts";
-import { addLease, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
+import { addLease, type LeasesState, lockChanged, noticeMs } from "../leases/lease-changes.ts";
 import { TxnPlan } from "./txn-plan.ts";
 
 type Context = ApplyContext<LeasesState>;
@@ -79,7 +79,8 @@ function change(context: Context, operation: Exclude<TxnOperation, { type: "get"
     case "lock":
       return claim(context, withLeaseId(state, operation));
     case "unlock": {
-      const lock = state.locks.release(operation.name, operation.lease, state, operation.isForced ? 0 : undefined);
+      const waitMs = operation.isForced ? noticeMs(context, operation.lease) : undefined;
+      const lock = state.locks.release(operation.name, operation.lease, state, waitMs);
       if (lock !== undefined) lockChanged(context, operation.name, lock);
       return lock === undefined ? 0 : 1;
     }

@@ -82,4 +82,6 @@ export interface LockView {
   readonly holder: Omit<LockClaim, "delayMs"> | null;
   /** Number of leases that wait for the lock. */
   readonly waiting: number;
+  /** Present while the lock has no holder, and nobody can get it until its last holder has had time to stop. */
+  readonly isDelayed?: true;
 }

@@ -20,5 +20,9 @@ export const LockViewSchema = z
     name: z.string(),
     holder: z.object({ lease: count, token: fencingToken, value: z.string() }).meta({ id: "LockHolder" }).nullable(),
     waiting: count.describe("Number of leases that wait for the lock."),
+    isDelayed: z
+      .literal(true)
+      .exactOptional()
+      .describe("The lock has no holder, and nobody can get it until its last holder has had time to stop."),
   })
   .meta({ id: "Lock" });

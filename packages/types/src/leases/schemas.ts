@@ -47,5 +47,7 @@ export const UnlockSchema = z.strictObject({
   name,
   lease: integerText(1).describe("The lease that holds the lock, or waits for it."),
   token: integerText(1).optional().describe("Releases the lock only if its holder has this fencing token."),
-  force: booleanText.describe("Takes the lock from a holder that may still be working. The lock's delay then starts."),
+  force: booleanText.describe(
+    "Takes the lock from a holder that may still be working. The lock then stays blocked for a while.",
+  ),
 });

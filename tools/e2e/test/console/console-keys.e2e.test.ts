@@ -280,7 +280,7 @@ describe.runIf(hasBrowser)("the keys and locks of the console", () => {
     await click("Cancel");
     await page.getByRole("cell", { name: "batch-2" }).waitFor();
     await act("Release");
-    await see("No lock is in use");
+    await see("none, blocked for a while");
     expect(await client.holder("stuck")).toBeNull();
   });
 });

@@ -7,6 +7,7 @@ import { callersIdOf } from "../../dispatch/request-id.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
+import { viewLock } from "../watches/watch-events.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
 
 /** The lease of a waiting client is renewed this many times per TTL. */
@@ -60,7 +61,7 @@ export class LockClaims {
       ? undefined
       : await this.#parts.writes.write({ type: "txn", compare: [], then: [claim], else: [], ...newLease }, call);
     // Only one change means that the lease was created but the claim was refused. That lease has already ended.
-    if (ttlMs !== undefined && written?.changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
+    if (ttlMs !== undefined && written?.changed === 1) throw this.#refusal({ name });
     const lease = request.lease ?? written!.logId;
     const token = await this.#wait({ name, lease, ttlMs }, deadlineMs, call).catch(async (error: unknown) => {
       // A caller that has disconnected keeps its claim if it has its own lease or request id. It can continue at another node.
@@ -107,7 +108,7 @@ export class LockClaims {
       if (claim !== undefined && claim.token > 0) return claim.token;
       if (state.lease(lease) === undefined) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: lease });
       const leftMs = deadlineMs - clock.nowMs();
-      if (claim === undefined || leftMs <= 0) throw new DisterError("DISTER_ERR_LOCK_HELD", { name, lease });
+      if (claim === undefined || leftMs <= 0) throw this.#refusal({ name, lease });
       await watches.changes(
         query,
         logId,
@@ -117,6 +118,14 @@ export class LockClaims {
       call.auth.confirm();
       if (ttlMs !== undefined) await member.services.leases.renew([lease]);
     }
+  }
+
+  /** Returns the error for a lock that the caller has not got. A delay has the same code as a holder, because both mean to wait. */
+  #refusal(details: { readonly name: string; readonly lease?: LeaseId }): DisterError {
+    const lock = this.#parts.state.lock(details.name);
+    if (lock === undefined || !viewLock(lock).isDelayed) return new DisterError("DISTER_ERR_LOCK_HELD", details);
+    const message = `lock '${details.name}' has no holder, but stays blocked until its last holder has had time to stop`;
+    return new DisterError("DISTER_ERR_LOCK_HELD", { ...details, isDelayed: true }, { message });
   }
 
   /**

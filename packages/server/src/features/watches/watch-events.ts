@@ -192,9 +192,10 @@ export function putEvent(record: KvRecord, logId: LogId, more: { previous?: KvRe
   return { type: "put", ...record, ...more, logId };
 }
 
-export function viewLock({ name, claims }: Lock): LockView {
+export function viewLock({ name, claims, delayedUntilMs }: Lock): LockView {
   const [first] = claims;
-  if (first === undefined || first.token === 0) return { name, holder: null, waiting: claims.length };
+  if (first === undefined || first.token === 0)
+    return { name, holder: null, waiting: claims.length, ...(delayedUntilMs > 0 && { isDelayed: true }) };
   const { lease, token, value } = first;
   return { name, holder: { lease, token, value }, waiting: claims.length - 1 };
 }

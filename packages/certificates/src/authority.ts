@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import type { Authority } from "@dister/types/internal";
+import type { Authority, CertifiedNode } from "@dister/types/internal";
 import { decrypt, encrypt } from "./authority-key.ts";
 import type { Credentials } from "./files.ts";
 import {
@@ -10,6 +10,7 @@ import {
   signBridge,
   signNodeCertificate,
 } from "./sign.ts";
+import { subjectOf } from "./subject.ts";
 
 const AUTHORITY_DAYS = 20 * 365;
 /** Every CA is valid from this fixed date, so that a CA created by a server with a wrong clock is still valid for all nodes. */
@@ -17,7 +18,7 @@ const AUTHORITY_START_MS = Date.UTC(2025, 0, 1);
 /** The number of bridges (cross-signed CA certificates) that are kept. A node can miss this many replacements of the CA. */
 const BRIDGES_MAX = 5;
 const PEM_END = /(?<=-----END CERTIFICATE-----\n)/;
-/** The lifetime of a node's certificate. It is also the longest time for which a removed client node can still connect. */
+/** The lifetime of a node's certificate. */
 const CERTIFICATE_DAYS = 90;
 
 /** The cluster for which a CA signs. */
@@ -53,12 +54,11 @@ export async function nextAuthority(previous: Authority, signer: Signer): Promis
 export async function issueCredentials(
   authority: Authority,
   { group, secrets, wallMs }: Signer,
-  node: Omit<CertificateRequest, "group" | "lifetime">,
+  node: CertifiedNode & Pick<CertificateRequest, "hosts" | "client" | "publicKey">,
 ): Promise<Credentials> {
   const { from, to } = lifetimeOf(CERTIFICATE_DAYS, wallMs);
   const endMs = Math.min(to.getTime(), Date.parse(new X509Certificate(authority.cert).validTo));
-  // Prefix the name: a node chooses its own name, and some programs would take a bare name for a host name.
-  const request = { ...node, name: `node ${node.name}`, group, lifetime: { from, to: new Date(endMs) } };
+  const request = { ...node, ...subjectOf(node), group, lifetime: { from, to: new Date(endMs) } };
   const cert = await signNodeCertificate(decrypt(authority, secrets), request);
   return { cert: cert + (authority.bridge || authority.cert), ca: authority.cert, ...(!node.client && { authority }) };
 }

@@ -12,3 +12,4 @@ export {
 export { fetchAuthority, type Issuers, isRefusal, requestCertificate, useInvitation } from "./issuers.ts";
 export { formatJoinToken, type JoinToken, parseJoinToken } from "./join-token.ts";
 export { isNodeToken, newNodeToken } from "./node-token.ts";
+export { nodeOfSubject } from "./subject.ts";

@@ -32,6 +32,8 @@ export interface Lifetime {
 
 export interface CertificateRequest {
   readonly name: string;
+  /** The organizational unit in the subject. Default: none. */
+  readonly unit?: string;
   readonly group: string;
   /**
    * The IP addresses and host names for which the certificate is valid. Clients of the API verify them, and so do other nodes if
@@ -89,7 +91,7 @@ export async function createAuthority(
  * @throws DisterError `DISTER_ERR_INVALID` for the public key.
  */
 export async function signNodeCertificate(authority: CertificateAndKey, request: CertificateRequest): Promise<string> {
-  const { name, group, hosts, client, lifetime } = request;
+  const { name, unit, group, hosts, client, lifetime } = request;
   const publicKey = await subtle
     .importKey("spki", Buffer.from(request.publicKey, "base64url"), EC_KEY, true, ["verify"])
     .catch(() => {
@@ -100,7 +102,7 @@ export async function signNodeCertificate(authority: CertificateAndKey, request:
       });
     });
   return sign(authority, {
-    subject: [{ CN: [name] }],
+    subject: [...(unit === undefined ? [] : [{ OU: [unit] }]), { CN: [name] }],
     publicKey,
     notBefore: lifetime.from,
     notAfter: lifetime.to,

@@ -19,6 +19,7 @@ import {
 } from "@dister/types";
 import {
   type Access,
+  type CertifiedNode,
   type InstanceName,
   type Machine,
   type OwnerUsage,
@@ -221,6 +222,13 @@ export class StoreReader implements StateReader {
   /** @internal */
   access(): Access {
     return getAccess(this.state);
+  }
+
+  /** @internal */
+  isRemovedNode(node: CertifiedNode): boolean {
+    checkObject("node", node);
+    checkString("node.name", node.name, 0);
+    return this.state.removedNodes.has(node);
   }
 
   /** @internal */

@@ -1,3 +1,4 @@
+import { RemovedNodes } from "./access/removed-nodes.ts";
 import { type AccessState, getAccess } from "./access/table.ts";
 import { StoredTokens } from "./access/tokens.ts";
 import { Attachments } from "./core/attachments.ts";
@@ -45,6 +46,7 @@ export function emptyState(): State {
     requests: new RequestIds(ledger),
     access,
     tokens,
+    removedNodes: new RemovedNodes(),
     history: new ChangeHistory(),
   };
 }

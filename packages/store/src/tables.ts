@@ -1,4 +1,4 @@
-import { ACCESS_TABLE, TOKEN_TABLE } from "./access/table.ts";
+import { ACCESS_TABLE, REMOVED_NODE_TABLE, TOKEN_TABLE } from "./access/table.ts";
 import type { StateHead } from "./core/state-head.ts";
 import type { Table } from "./core/table.ts";
 import { HISTORY_TABLE } from "./history/table.ts";
@@ -29,6 +29,7 @@ const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, rea
   requests: [REQUEST_TABLE],
   access: [ACCESS_TABLE],
   tokens: [TOKEN_TABLE],
+  removedNodes: [REMOVED_NODE_TABLE],
   history: [HISTORY_TABLE],
 };
 

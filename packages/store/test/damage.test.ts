@@ -1,14 +1,14 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { sampleOf } from "@dister/testing/internal";
-import { type Command, ENTRY_KIND, type LogEntry } from "@dister/types";
-import { membershipOf } from "@dister/types/internal";
+import { type Command, ENTRY_KIND, type LogEntry, ROLE } from "@dister/types";
+import { encodeMembership, membershipOf } from "@dister/types/internal";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { applyEntries } from "../src/apply.ts";
 import type { Table } from "../src/core/table.ts";
 import { StateDigests } from "../src/digest.ts";
 import { HISTORY_TABLE } from "../src/history/table.ts";
 import { type Store, stateHash } from "../src/index.ts";
-import { moveDatabaseAside } from "../src/internal.ts";
+import { moveDatabaseAside, STATE_VERSION } from "../src/internal.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { HEAD_TABLE } from "../src/sqlite/schema.ts";
 import { emptyState, type State } from "../src/state.ts";
@@ -27,14 +27,16 @@ const MEMBER = {
 const PAGE_BYTES = 4_096;
 const SQL_TABLES = [HEAD_TABLE, ...TABLES.flatMap(({ sqlTables }) => sqlTables)];
 
-/** Eight entries from an index on that change every table. */
+/** Eleven entries from an index on that change every table. */
 function changesOfAllTables(first: number, text: string): LogEntry[] {
+  const node = { role: ROLE.client, joinedMs: 1 };
+  const ofNode = { id: `node:${text}`, hash: "h", name: `node:${text}`, rules: [], roles: [], expiresMs: 0, node };
   const commands: Command[] = [
     { type: "leaseAdd", lease: { ttlMs: 0, name: text } },
     {
       type: "txn",
       compare: [],
-      then: [{ type: "lock", name: text, lease: 10_001, value: "", delayMs: 0, waits: true }],
+      then: [{ type: "lock", name: text, lease: 20_002, value: "", delayMs: 0, waits: true }],
       else: [],
     },
     { type: "kvSet", pairs: [["small", "earlier"]] },
@@ -53,13 +55,19 @@ function changesOfAllTables(first: number, text: string): LogEntry[] {
       isFirst: false,
       token: { id: text, hash: "h", name: text, rules: ["admin"], roles: [], expiresMs: 0 },
     },
+    { type: "tokenAdd", isFirst: false, token: ofNode },
+    { type: "tokenDelete", ids: [ofNode.id] },
   ];
-  return commands.map((command, at) => commandEntry(first + at, command));
+  const payload = encodeMembership(membershipOf([], STATE_VERSION));
+  return [
+    { index: first, term: 1, r: 0, kind: ENTRY_KIND.membership, payload },
+    ...commands.map((command, at) => commandEntry(first + 1 + at, command)),
+  ];
 }
 
 const OLD = changesOfAllTables(1, "old");
-const NEW = changesOfAllTables(9, "new");
-const LAST = setEntry(17, ["small", "last"]);
+const NEW = changesOfAllTables(12, "new");
+const LAST = setEntry(23, ["small", "last"]);
 
 let directory: ReturnType<typeof temporaryDirectory>;
 let path: string;
@@ -143,7 +151,7 @@ describe.each(sampleOf(Object.entries({ ...DAMAGE, "an old copy": () => copyFile
 
     test("affects neither a backup nor the snapshot for a peer", async () => {
       expect(await stateHash(store)).toBe(await hashAfter(...OLD, ...NEW));
-      expect((await store.outgoing(0)).position.index).toBe(16);
+      expect((await store.outgoing(0)).position.index).toBe(22);
     });
 
     test.each(["before", "after"])("is repaired by a scrub %s a checkpoint", async (order) => {
@@ -151,7 +159,7 @@ describe.each(sampleOf(Object.entries({ ...DAMAGE, "an old copy": () => copyFile
       if (order === "after") await store.checkpoint();
       await store.scrub();
       // The new file takes further changes.
-      const more = setEntry(18, ["large", textOf(1, 600)]);
+      const more = setEntry(24, ["large", textOf(1, 600)]);
       await store.apply([more]);
       await store.close();
       expect(await stateHash(await open(path))).toBe(await hashAfter(...OLD, ...NEW, LAST, more));
@@ -164,7 +172,7 @@ test("a checkpoint that finds damage writes the database again", async () => {
   const store = await open(path);
   DAMAGE["a zeroed page"]!();
   await store.apply([LAST]);
-  expect([(await store.checkpoint()).index, store.fileNumber]).toEqual([17, 1]);
+  expect([(await store.checkpoint()).index, store.fileNumber]).toEqual([23, 1]);
   const changes = store.changesSince(0, 100);
   await store.close();
   const reopened = await open(path);
@@ -227,18 +235,18 @@ describe("the digest that members compare", () => {
   test("is computed at a command `digest`, also in the middle of a batch, and many regular ones do not displace it", async () => {
     const one = await open();
     const other = await open();
-    const request = commandEntry(9, { type: "digest" });
+    const request = commandEntry(12, { type: "digest" });
     const empty = (_: unknown, at: number) => ({
-      index: 11 + at,
+      index: 14 + at,
       term: 1,
       r: 0,
       kind: ENTRY_KIND.empty,
       payload: new Uint8Array(),
     });
     await one.apply([...OLD, request]);
-    await other.apply([...OLD, request, setEntry(10, ["small", "later"])]);
+    await other.apply([...OLD, request, setEntry(13, ["small", "later"])]);
     await other.apply(Array.from({ length: 20_000 }, empty));
-    await expect.poll(() => one.digests()).toMatchObject([{ index: 9 }]);
+    await expect.poll(() => one.digests()).toMatchObject([{ index: 12 }]);
     await expect.poll(() => other.digests()[0]).toEqual(one.digests()[0]);
   });
 });

@@ -1,6 +1,7 @@
-// The rules of state version 6 for the history of keys, for the removal of an owner, for the delays of locks, and for conditional writes.
+// The rules of state version 6 for the history of keys, for the removal of an owner, for the delays of locks, for removed
+// client nodes, and for conditional writes.
 
-import { type Command, ENTRY_KIND, type ServiceSpec } from "@dister/types";
+import { type Command, ENTRY_KIND, ROLE, type ServiceSpec } from "@dister/types";
 import {
   ANONYMOUS,
   encodeMembership,
@@ -261,6 +262,21 @@ describe("the removal of an owner", () => {
   });
 });
 
+test.each([
+  { version: 6, role: ROLE.client, joinedMs: 1, isRemoved: true },
+  { version: 5, role: ROLE.client, joinedMs: 1, isRemoved: false },
+  { version: 6, role: ROLE.server, joinedMs: 1, isRemoved: false },
+  { version: 6, role: ROLE.client, joinedMs: 0, isRemoved: false },
+])("the deletion of a token is remembered only for a client node, from state version 6: %o", async (one) => {
+  const [store, copy] = [await start(one.version), await open()];
+  const node = { role: one.role, joinedMs: one.joinedMs };
+  const token = { id: "id", hash: "h", name: "node:web", rules: [], roles: [], expiresMs: 0, node };
+  await run(store, "bob", { type: "tokenAdd", token, isFirst: false });
+  await run(store, "bob", { type: "tokenDelete", ids: ["id"] });
+  await transfer(store, copy);
+  expect(copy.isRemovedNode({ name: "web", tokenId: "id" })).toBe(one.isRemoved);
+});
+
 describe("a write with a revision", () => {
   const revisionIn = (store: Store, id = "a") => instanceRevision("web", store.instance({ service: "web", id })!);
   const conditionOf = async (store: Store, command: Command) =>
@@ -277,7 +293,7 @@ describe("a write with a revision", () => {
     const times = { definedIndex: 1, position: 0, sinceMs: 0, statusChangedAtMs: 0 };
     expect(instanceRevision("web", { ...stored, ...times })).toMatchInlineSnapshot(`"0d9c6e4dd265f70e8b4c"`);
     const service = { settings: { name: "web", forgetMs: 60_000 }, instances: [{ id: "b" }, { id: "a" }] };
-    expect(serviceRevision(service)).toMatchInlineSnapshot();
+    expect(serviceRevision(service)).toMatchInlineSnapshot(`"40eec6ae1941e1a666ba6ecb060473ef2dc0d324"`);
   });
 
   test.each(["instanceSet", "serviceSet"] as const)(

@@ -86,6 +86,7 @@ const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   onReset: [nothing],
   changesSince: [0, 10, () => true],
   access: [],
+  isRemovedNode: [{ name: "web" }],
   applied: [],
   appliedLogId: [],
   checkpoint: [],

@@ -17,6 +17,7 @@ export {
   type AuditView,
   type Authority,
   type Authorization,
+  type CertifiedNode,
   FIRST_TOKEN_FILE,
   NO_ACCESS_CONTROL,
   NODE_NAME,

@@ -45,6 +45,31 @@ const kinds: [string, { server: Partial<TcpPeersOptions>; client: () => Partial<
   ["secret", { server: { secret: "s", clientSecret: "c" }, client: () => ({ clientSecret: "c" }) }],
   ["certificate", { server: { tls: tlsOf(nodePem(ca)) }, client: () => ({ tls: clientTls() }) }],
 ];
+test("a removed client node gets the answers of its running calls, and nothing else", async () => {
+  const server = await node(B, { tls: tlsOf(nodePem(ca)) });
+  const { peers } = await node(A, { tls: clientTls(), ...asClient });
+  const call = (method: string) => peers.call(B, method, new Uint8Array(0), { timeoutMs: 60_000 });
+  const started = Promise.withResolvers<AbortSignal>();
+  const written = Promise.withResolvers<Uint8Array>();
+  server.peers.serve("write", (_from, _body, closed) => {
+    started.resolve(closed);
+    return written.promise;
+  });
+  peers.setPeer(B, { host: "127.0.0.1", ports: server.peers.ports() });
+  const writing = call("write");
+  const closed = await started.promise;
+
+  server.peers.refuseClients(() => false);
+  expect(closed.aborted).toBe(false);
+  server.peers.refuseClients((subject) => subject.startsWith("CN="));
+  expect(closed.aborted).toBe(true);
+  await expect(call("call")).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE", details: { sent: false } });
+  written.resolve(Uint8Array.of(7));
+  expect(await writing).toEqual(Buffer.of(7));
+  await until(() => server.peers.clientNodes().count === 0, "the connection is closed");
+  await expect(peers.hello(at(server.peers.ports().raft))).rejects.toMatchObject({ details: { refusal: "removed" } });
+});
+
 describe.each(kinds)("X5: a client node with its own kind of %s", (_name, { server, client }) => {
   const connected = async (own: Partial<TcpPeersOptions>): Promise<{ one: Node; other: Node }> => {
     const other = await node(B, server);

@@ -20,6 +20,7 @@ import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { reconfigure } from "./reconfigure.ts";
+import { isRemovedClient } from "./removed-client.ts";
 import { Service } from "./service.ts";
 
 export interface JoinOptions extends MachineOptions {
@@ -45,7 +46,11 @@ export async function join(options: JoinOptions, io: Io, daemon: Program, applic
   const { name, paths } = machine;
   const role = machine.config?.Role ?? "server";
   await service.start();
-  if (!(await hasValidToken(paths.nodeToken, service))) throw machine.removedError();
+  const isKnown = await hasValidToken(paths.nodeToken, service).catch(async (error: unknown) => {
+    if (await isRemovedClient(machine)) return false;
+    throw error;
+  });
+  if (!isKnown) throw machine.removedError();
   // `leave` keeps the root token, and commands would go on sending it, although it belongs to another cluster.
   if (exists(paths.rootToken) && !(await hasValidToken(paths.rootToken, service)))
     machine.moveAside(paths.rootToken, asideSuffix());

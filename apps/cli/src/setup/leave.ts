@@ -16,6 +16,7 @@ import type { Applications } from "../session/applications.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
+import { isRemovedClient } from "./removed-client.ts";
 import { Service } from "./service.ts";
 
 export interface LeaveOptions {
@@ -80,6 +81,7 @@ async function leaveCluster(
     // If a client node's token is invalid, the node has already been removed. A member with an invalid token may still be a
     // voter.
     if (isDisterError(error, "DISTER_ERR_TOKEN") && machine.config?.Role === "client") return;
+    if (await isRemovedClient(machine)) return;
     throw error;
   }
   // Take the node's name from its token, because the name in the configuration may have been edited since the join.

@@ -9,6 +9,7 @@ import { openStore, type Store } from "@dister/store";
 import { moveDatabaseAside } from "@dister/store/internal";
 import { type DisterError, type FileSystem, isDisterError } from "@dister/types";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+import type { TcpPeers } from "@dister/wire";
 import { applicationRules } from "../deploys/application-rules.ts";
 import { reportMetrics } from "../deploys/report-metrics.ts";
 import { partLogger } from "../logging/part-logger.ts";
@@ -20,11 +21,12 @@ import { addPendingTokens } from "../offline/token-reset.ts";
 import { openMemberAdapters } from "./adapters.ts";
 import { BackupSchedule } from "./backup-schedule.ts";
 import type { Handshakes } from "./handshakes.ts";
+import { refuseRemovedClients } from "./removed-clients.ts";
 
 /** Time between two verifications of the database. */
 const SCRUB_MS = 3_600_000;
 
-type Parts = Omit<NodeComponents, "log" | "state">;
+type Parts = Omit<NodeComponents, "log" | "state"> & { readonly rpc: TcpPeers };
 
 /** The parts that `node.ts` has already opened, as it does for a node of any role. */
 interface Start {
@@ -50,6 +52,7 @@ export async function startMember(
     throw isDamage(error) ? await damagedStart.failure(error, { directory, rpc, clock }) : error;
   };
   const { log, store } = await openData({ ...parts, fileSystem, directory }, closers).catch(refuse);
+  closers.push(refuseRemovedClients(store, rpc));
 
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => undefined);

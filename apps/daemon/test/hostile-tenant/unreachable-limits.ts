@@ -29,6 +29,10 @@ export const UNREACHABLE_LIMITS = {
   peerCallsMax: testsIn("wire/src/peers/tcp-peers")("a peer cannot run more simultaneous calls than the limit"),
 
   // It takes the right `admin`.
+  removedNodesMax: new TestedElsewhere(
+    "packages/store/src/access/removed-nodes.test.ts",
+    "the same node is forgotten at the limit",
+  ),
   tokensBytesMax: testsIn("store/test/access")("a reusable invitation leaves a quarter of the room for other tokens"),
   rolesBytesMax: testsIn("store/test/access")("roles beyond the size of all roles are rejected"),
 

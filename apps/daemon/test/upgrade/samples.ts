@@ -42,10 +42,11 @@ export const SAMPLES: {
     { token: token("root"), isFirst: true },
     { token: token("gone", { expiresMs: YEAR_2100_MS }), isFirst: false },
     { token: token("invitation", { rules: [], node: { role: 0, joinedMs: 0 } }), isFirst: false },
+    { token: token("node:gone", { node: { role: 1, joinedMs: 1 } }), isFirst: false },
   ],
   invitationUse: [{ id: "invitation", token: token("node:a", { rules: [], node: { role: 0, joinedMs: 1 } }) }],
   authoritySet: [{ authority: { generation: 1, cert: "certificate", key: "key", bridge: "" } }],
-  tokenDelete: [{ ids: ["gone"] }],
+  tokenDelete: [{ ids: ["gone", "node:gone"] }],
   roleDelete: [{ names: ["gone"] }],
   kvSet: [
     { pairs: [["greeting", "hello"]] },

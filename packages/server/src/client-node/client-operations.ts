@@ -1,5 +1,5 @@
 import type { NodeProblem } from "@dister/types";
-import type { ClientStatus, Finding } from "@dister/types/internal";
+import { type ClientStatus, type Finding, REMOVED_REASON } from "@dister/types/internal";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
@@ -12,7 +12,7 @@ import type { WatchCache } from "./watch-cache.ts";
 
 interface ClientParts {
   readonly self: Pick<Self, "info">;
-  readonly servers: Pick<Servers, "connected" | "unavailableReason" | "cluster">;
+  readonly servers: Pick<Servers, "connected" | "isRemoved" | "unavailableReason" | "cluster">;
   readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
   readonly cache: Pick<WatchCache, "keyCount" | "serviceCount" | "watchCount" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
@@ -46,6 +46,7 @@ export class ClientOperations {
   #missing(): string | undefined {
     const { heartbeat, servers } = this.#parts;
     if (heartbeat.following !== null) return undefined;
+    if (servers.isRemoved) return REMOVED_REASON;
     const cache =
       heartbeat.ageMs === null ? "the cache is empty" : `the cache was last updated ${heartbeat.ageMs} ms ago`;
     return `not connected to a server that can answer: ${servers.unavailableReason}; ${cache}`;

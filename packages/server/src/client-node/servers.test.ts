@@ -21,7 +21,7 @@ function server(cluster: string, role: "leader" | "follower" = "leader"): KnownP
 function followed(connected: KnownPeer[], { isBusy = false, leaderlessMs = 9_999 } = {}): [string, number] {
   let replaced = 0;
   const directory = { formed: () => connected, all: () => connected };
-  const discovery = { refusal: null, isBusy };
+  const discovery = { refusal: null, isBusy, isRemoved: false };
   const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };
   const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => replaced++ });
   servers.refresh(false);
@@ -65,7 +65,7 @@ it("a new node that knows of a second cluster waits a while for its server, and 
   const directory = { formed: () => [server(OWN)], all: () => [server(OWN), server(FOREIGN)] };
   const parts = {
     directory,
-    discovery: { refusal: null, isBusy: false },
+    discovery: { refusal: null, isBusy: false, isRemoved: false },
     peers: peersOver({}),
     clock,
     logger: NO_LOGGER,

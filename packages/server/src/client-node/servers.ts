@@ -10,6 +10,7 @@ import {
   RAFT_ROLE,
   ROLE,
 } from "@dister/types";
+import { REMOVED_REASON } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { isSameLineage } from "../cluster/identity/lineage.ts";
@@ -33,7 +34,7 @@ const DOUBT_MS = 3_000;
  */
 export class Servers {
   readonly #directory: Pick<PeerDirectory, "formed" | "all">;
-  readonly #discovery: Pick<Discovery, "isBusy" | "refusal">;
+  readonly #discovery: Pick<Discovery, "isBusy" | "refusal" | "isRemoved">;
   readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -56,7 +57,7 @@ export class Servers {
   constructor(
     parts: {
       directory: Pick<PeerDirectory, "formed" | "all">;
-      discovery: Pick<Discovery, "isBusy" | "refusal">;
+      discovery: Pick<Discovery, "isBusy" | "refusal" | "isRemoved">;
       peers: Peers;
       clock: Clock;
       logger: Logger;
@@ -97,6 +98,11 @@ export class Servers {
     this.#settle();
     const servers = this.#found().flatMap(({ info }) => (info.cluster === this.#cluster ? [info] : []));
     return servers.sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  /** True if a server has refused this node as removed from the cluster. */
+  get isRemoved(): boolean {
+    return this.#discovery.isRemoved;
   }
 
   /** True if no server of the followed cluster is connected, or the connected ones have had no leader for ten seconds. */
@@ -151,6 +157,7 @@ export class Servers {
 
   /** Reason why no server is available, as text for operators. */
   get unavailableReason(): string {
+    if (this.isRemoved) return `this node was ${REMOVED_REASON}`;
     const obstacle = this.#obstacle;
     if (obstacle !== undefined) return `${obstacle.reason}. ${obstacle.remedy}`;
     if (this.#clusters.size === 0) return this.#discovery.refusal ?? "no server of the group is reachable";

@@ -7,13 +7,14 @@ import {
   rulesOf,
 } from "@dister/model/access";
 import { compareText } from "@dister/model/collections";
-import { LIMITS } from "@dister/types";
+import { LIMITS, ROLE } from "@dister/types";
 import {
   type Access,
   type AccessCommand,
   ANONYMOUS,
   type Authorization,
   type StoredRole,
+  stateVersionOf,
   type Token,
 } from "@dister/types/internal";
 import { encode, flag, text } from "../codec/codec.ts";
@@ -22,6 +23,7 @@ import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from 
 import { NAME } from "../core/fields.ts";
 import { assertRevision, REVISIONS_VERSION, type Revised, revisionOf } from "../core/revisions.ts";
 import { type NamesState, nameConflict } from "./node-names.ts";
+import { REMOVED_NODES_VERSION } from "./removed-nodes.ts";
 import {
   type AccessState,
   AUTHORITY,
@@ -62,6 +64,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     apply({ ids }, context) {
       const deleted = [...new Set(ids)].flatMap((id) => context.state.tokens.get(id) ?? []);
       if (deleted.length > 0) changeTokens(context, { deleted });
+      for (const token of deleted) rememberIfClientNode(context, token);
       return deleted.length;
     },
   },
@@ -125,6 +128,13 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     },
   },
 };
+
+function rememberIfClientNode({ state }: Context, token: Token): void {
+  const name = nodeOfToken(token);
+  if (name === undefined || token.node?.role !== ROLE.client) return;
+  if (stateVersionOf(state.membership) < REMOVED_NODES_VERSION) return;
+  state.removedNodes.add({ tokenId: token.id, name, index: state.applied.index });
+}
 
 /** A member of an earlier state version would store an exact name, but could not read it. */
 function versionOfRules({ rules }: Pick<Token, "rules">): number {

@@ -15,6 +15,7 @@ import { type Fields, list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
+import type { RemovedNode, RemovedNodes } from "./removed-nodes.ts";
 import type { StoredTokens } from "./tokens.ts";
 
 /** The part of the state that stores the tokens, the roles, and the CA. */
@@ -22,6 +23,7 @@ export interface AccessState {
   /** The roles and the CA share one row, which the first change of the rules creates. */
   readonly access: RowMap<typeof ONLY_ROW, Access>;
   readonly tokens: StoredTokens;
+  readonly removedNodes: RemovedNodes;
 }
 
 type AccessRow = Omit<Access, "tokens">;
@@ -98,6 +100,16 @@ export const TOKEN_TABLE: Table<AccessState, Token> = defineTable<AccessState, T
     if (state.access.size === 0) throw new BytesError("a token has no access rules");
     state.tokens.add(token, tokenBytes(token));
   },
+});
+
+export const REMOVED_NODE_TABLE: Table<AccessState, RemovedNode> = defineTable<AccessState, RemovedNode>({
+  name: "removedNode",
+  tag: 12,
+  codec: struct<RemovedNode>({ tokenId: TOKEN_ID, name: NAME, index: uint() }),
+  keyOf: ({ tokenId }) => tokenId,
+  rows: ({ removedNodes }) => removedNodes.rows,
+  restore: ({ removedNodes }, node) => removedNodes.add(node),
+  isPlausible: ({ index }, { position }) => index <= position.index,
 });
 
 export function getAccess({ access }: Pick<AccessState, "access">): Access {

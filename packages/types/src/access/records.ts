@@ -104,6 +104,13 @@ export interface StoredRole extends Omit<AccessRole, "rules" | "revision"> {
   readonly rules: readonly StoredRule[];
 }
 
+/** The node to which the cluster's CA has issued a certificate. */
+export interface CertifiedNode {
+  readonly name: string;
+  /** The id of the token with which the node has requested the certificate. Absent if a member has signed its own, and in 0.6.0. */
+  readonly tokenId?: string;
+}
+
 /** The tokens of a cluster. Lists have no defined order. */
 export interface Tokens {
   readonly size: number;

@@ -349,6 +349,11 @@ export const LIMITS = Object.freeze({
    * at three quarters, so that room remains for administrators. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
    */
   tokensBytesMax: 8 * MIB,
+  /**
+   * Number of removed client nodes whose certificates the servers refuse. Beyond the limit, the oldest removal is forgotten, which
+   * matters only if its certificate has not expired.
+   */
+  removedNodesMax: 100_000,
   /** Stored size of all roles. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`. */
   rolesBytesMax: MIB,
   /** Members of one cluster. Beyond the limit, the error is `DISTER_ERR_MEMBERSHIP`. Metric: `dister_raft_members`. */

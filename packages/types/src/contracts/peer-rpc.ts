@@ -4,7 +4,7 @@ import type { NodeInfo, Ports } from "../cluster/node-info.ts";
 /**
  * Handles a call. A thrown DisterError reaches the caller with code, details, and message; other errors become internal
  * errors.
- * @param closed - aborts when the connection of the call has closed. All its calls share it.
+ * @param closed - aborts when the connection of the call has closed, or takes no further calls. All its calls share it.
  */
 export type RpcHandler = (from: NodeInfo, body: Uint8Array, closed: AbortSignal) => Promise<Uint8Array>;
 

@@ -1,5 +1,5 @@
 import type { OwnerUsage } from "../access/quotas.ts";
-import type { Access } from "../access/records.ts";
+import type { Access, CertifiedNode } from "../access/records.ts";
 import type { LeaseId, LogId } from "../base/ids.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { TxnCommand } from "../keys/commands.ts";
@@ -210,6 +210,11 @@ export interface StateReader {
    * @internal
    */
   access(): Access;
+  /**
+   * True if this is a client node whose token was deleted.
+   * @internal
+   */
+  isRemovedNode(node: CertifiedNode): boolean;
   /**
    * Returns the outcome of the applied command with this request id, or undefined if the state machine does not remember that id.
    * @internal

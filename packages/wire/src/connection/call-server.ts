@@ -13,14 +13,16 @@ const CALL_BYTES = 2 * 1024;
  * Answers a call from a peer. The answer is copied when the handler has returned. A thrown `DisterError` reaches the caller with its
  * code, message, and details. Any other error may contain secrets, so it is logged here, and the caller gets `DISTER_ERR_INTERNAL`.
  * @param body - belongs to the handler.
- * @param closed - aborts when the connection of the call has closed.
+ * @param closed - aborts when the connection of the call has closed, or takes no further calls.
  */
 export type CallHandler = (from: NodeInfo, body: Buffer, closed: AbortSignal) => Uint8Array | Promise<Uint8Array>;
 
-/** The state of the incoming calls on one connection: how many are running, and a signal that aborts when it closes. */
+/** The state of the incoming calls on one connection: how many are running, and what tells them that it closes. */
 interface Caller {
   running: number;
-  readonly closed: AbortSignal;
+  readonly closing: AbortController;
+  /** Set once the connection takes no further calls. */
+  dismissal?: string;
 }
 
 /** Runs the handlers for calls from other nodes and sends their replies. */
@@ -42,8 +44,8 @@ export class CallServer {
     const { method, body } = decodeCall(frame.body);
     const handler = this.#handlers.get(method);
     const caller = this.#callers.get(connection) ?? this.#accept(connection);
-    if (this.#handlers.size === 0) {
-      const details = { peer: ownId(), reason: "it is starting", sent: false };
+    if (this.#handlers.size === 0 || caller.dismissal !== undefined) {
+      const details = { peer: ownId(), reason: caller.dismissal ?? "it is starting", sent: false };
       this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_UNREACHABLE", details));
     } else if (handler === undefined) {
       this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_METHOD", { peer: ownId(), method }));
@@ -53,19 +55,31 @@ export class CallServer {
     } else {
       const bytes = CALL_BYTES + body.length;
       caller.running++;
-      void this.#run({ connection, frame, method, ownId }, () => handler(from, asBuffer(body), caller.closed)).then(
-        () => {
-          caller.running--;
-          connection.addCallBytes(-bytes);
-        },
-      );
+      void this.#run({ connection, frame, method, ownId }, () =>
+        handler(from, asBuffer(body), caller.closing.signal),
+      ).then(() => {
+        caller.running--;
+        connection.addCallBytes(-bytes);
+        if (caller.dismissal !== undefined && caller.running === 0) connection.finish(caller.dismissal);
+      });
       connection.addCallBytes(bytes);
     }
   }
 
+  /**
+   * Refuses all further calls on a connection, tells the running ones to end, and closes the connection after their answers. A
+   * caller thus still learns the outcome of a write that has begun.
+   */
+  dismiss(connection: Connection, reason: string): void {
+    const caller = this.#callers.get(connection) ?? this.#accept(connection);
+    caller.dismissal = reason;
+    caller.closing.abort();
+    if (caller.running === 0) connection.finish(reason);
+  }
+
   #accept(connection: Connection): Caller {
     const closing = new AbortController();
-    const caller = { running: 0, closed: closing.signal };
+    const caller = { running: 0, closing };
     setMaxListeners(LIMITS.peerCallsMax, closing.signal);
     connection.onClose(() => closing.abort());
     this.#callers.set(connection, caller);

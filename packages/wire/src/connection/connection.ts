@@ -3,7 +3,7 @@ import { DisterError, isDisterError, LIMITS } from "@dister/types";
 import { invariant } from "@dister/types/internal";
 import type { Frame } from "../codec/frame.ts";
 import { FrameDecoder } from "../codec/frame-decoder.ts";
-import { certificateNamesOf, channelOf } from "../tls/peer-tls.ts";
+import { certificateNamesOf, certificateSubjectOf, channelOf } from "../tls/peer-tls.ts";
 import { looksLikeTls, tlsReason } from "../tls/tls-reason.ts";
 
 /** Largest frame body during the handshake, in bytes; the largest hello is below 3 KiB. */
@@ -65,6 +65,7 @@ export class Connection {
   #finishing = false;
   #hasSent = false;
   #certificateNames: string | undefined;
+  #certificateSubject: string | undefined;
 
   /** Takes ownership of a connected or connecting socket, plain or TLS. */
   constructor(socket: Socket) {
@@ -158,6 +159,12 @@ export class Connection {
   get certificateNames(): string | undefined {
     this.#certificateNames ??= certificateNamesOf(this.#socket);
     return this.#certificateNames;
+  }
+
+  /** Subject of the peer's certificate; empty without one. Needs an open connection. */
+  get certificateSubject(): string {
+    this.#certificateSubject ??= certificateSubjectOf(this.#socket) ?? "";
+    return this.#certificateSubject;
   }
 
   /** Allows frames up to `LIMITS.frameBytesMax`, after the handshake. */

@@ -11,7 +11,7 @@ import {
   type Rng,
   ROLE,
 } from "@dister/types";
-import { isHexId } from "@dister/types/internal";
+import { isHexId, REMOVED_REASON } from "@dister/types/internal";
 import { encodeFrame, FRAME_KIND, type FrameKind } from "../codec/frame.ts";
 import { decodeMsg, encodeMsg } from "../codec/msg-codec.ts";
 import { MSG_HEAD } from "../codec/msg-head.ts";
@@ -76,8 +76,11 @@ const REFUSALS = {
   otherCluster: "it belongs to another cluster",
   itself: "this is the node itself",
   closed: "it closed the connection: different group or secret, TLS or certificate not accepted, or not a node",
+  removed: `it was ${REMOVED_REASON}`,
 } as const;
 type RefusalCode = keyof typeof REFUSALS;
+/** What a listener tells a client node that was removed. The text is part of the protocol. */
+export const REMOVED_REFUSAL: string = REFUSALS.removed;
 /** The reason that a listener gives to a client node for which it has no room. */
 const FULL_REASON = /^[ -~]{1,300}$/;
 
@@ -127,14 +130,15 @@ export function dialHandshake(
     sendHello(parties, "dialer", Buffer.from(options.expected ?? "", "ascii"));
     const { info, observedAddress, body } = await readHello(parties, "listener");
     const own = side.self();
-    const fullReason = Buffer.from(body).toString("latin1");
-    if (body.length > 0 && (own.role !== ROLE.client || !FULL_REASON.test(fullReason))) throw badHello("a body");
+    const clientReason = Buffer.from(body).toString("latin1");
+    if (body.length > 0 && (own.role !== ROLE.client || !FULL_REASON.test(clientReason))) throw badHello("a body");
     const code = info.group === side.group ? refusalOf(own, info, options.purpose) : "otherGroup";
     if (code !== undefined) throw refusedAs(peer, code);
     if (options.expected !== undefined && info.id !== options.expected) {
       throw refused(peer, `another node answers there: ${info.id}`);
     }
-    if (body.length > 0) throw refusedAsFull(peer, fullReason);
+    if (clientReason === REMOVED_REFUSAL) throw refusedAs(peer, "removed");
+    if (body.length > 0) throw refusedAsFull(peer, clientReason);
     return { purpose: options.purpose, info, observedAddress };
   });
 }
@@ -142,7 +146,7 @@ export function dialHandshake(
 /**
  * Performs the handshake of the listening side. It sends nothing before it receives a preface, and closes the
  * connection without a reply if the group or the secret is wrong.
- * @param options - `clientRefusal` returns why there is no room for a client node; undefined if there is room.
+ * @param options - `clientRefusal` returns why a client node is refused; undefined if it is accepted.
  * @throws DisterError `DISTER_ERR_HANDSHAKE`; the connection is closed then.
  */
 export function acceptHandshake(
@@ -174,15 +178,16 @@ export function acceptHandshake(
     }
     const expectedId = readExpectedId(body, purpose);
     // The peer belongs to the group, so it gets a reply that lets it report the reason for a refusal.
-    const fullReason = info.role === ROLE.client ? options.clientRefusal() : undefined;
-    sendHello(parties, "listener", Buffer.from(fullReason ?? "", "ascii"));
+    const clientReason = info.role === ROLE.client ? options.clientRefusal() : undefined;
+    sendHello(parties, "listener", Buffer.from(clientReason ?? "", "ascii"));
     const own = side.self();
     const code = refusalOf(own, info, purpose);
     let error: DisterError;
     if (code !== undefined) error = refusedAs(peer, code);
     else if ((expectedId ?? own.id) !== own.id) error = refused(peer, `it expects another node: ${expectedId}`);
-    else if (fullReason !== undefined)
-      error = refusedAsFull(peer, `this server refuses client nodes, because ${fullReason}`);
+    else if (clientReason === REMOVED_REFUSAL) error = refusedAs(peer, "removed");
+    else if (clientReason !== undefined)
+      error = refusedAsFull(peer, `this server refuses client nodes, because ${clientReason}`);
     else return { purpose, info, observedAddress };
     connection.finish(String(error.details["reason"]));
     throw error;

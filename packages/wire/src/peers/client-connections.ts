@@ -1,6 +1,7 @@
 import { LIMITS, type Logger } from "@dister/types";
 import type { Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
+import { REMOVED_REFUSAL } from "../connection/handshake.ts";
 import { sourceOf } from "./admission.ts";
 
 /**
@@ -18,6 +19,8 @@ const CONNECTION_BYTES = 64 * 1024;
 export class ClientConnections {
   /** How many client nodes can be connected. */
   readonly max: number;
+  /** Tells by the subject of its certificate whether a client node was removed from the cluster. */
+  isRemoved: (subject: string) => boolean = () => false;
   readonly #logger: Logger;
   /** The number of connections from each IPv4 address or IPv6 network. */
   readonly #countBySource = new Map<string, number>();
@@ -41,8 +44,17 @@ export class ClientConnections {
     return this.#bytes.size;
   }
 
-  /** Returns why there is no room for another client node from this address, as text for its operator; undefined if there is room. */
-  refusalOf(address: string): string | undefined {
+  /** The open connections of removed client nodes. */
+  get removed(): Connection[] {
+    return [...this.#bytes.keys()].filter(({ certificateSubject }) => this.isRemoved(certificateSubject));
+  }
+
+  /**
+   * Returns why a client node with this address and this subject in its certificate is refused, as text for its operator; undefined
+   * if it is accepted.
+   */
+  refusalOf(address: string, subject: string): string | undefined {
+    if (this.isRemoved(subject)) return REMOVED_REFUSAL;
     const perAddressMax = LIMITS.peerConnectionsPerAddressMax;
     if (this.count >= this.max)
       return `it has reached its limit of ${this.max} client nodes. Give the servers more memory or open files, or remove machines`;

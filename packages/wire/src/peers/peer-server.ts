@@ -182,7 +182,7 @@ export class PeerServer {
     const limitMs = LIMITS.handshakeTimeoutMs + (isClient ? LIMITS.handshakeWaitMsMax : 0);
     const withinMs = Math.max(0, limitMs - (clock.nowMs() - start));
     const { purposes, clients } = this.#options;
-    const clientRefusal = () => clients.refusalOf(arrival.address);
+    const clientRefusal = () => clients.refusalOf(arrival.address, arrival.connection!.certificateSubject);
     const keyAcceptor = this.#keyAcceptor;
     return acceptHandshake(arrival.connection, this.#side, { purposes, withinMs, clientRefusal, keyAcceptor });
   }

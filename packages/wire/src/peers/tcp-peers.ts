@@ -336,6 +336,24 @@ export class TcpPeers implements Transport, PeerRpc {
     return { count: this.#clients.count, max: this.#clients.max };
   }
 
+  /**
+   * Refuses the client nodes for whose certificate `isRemoved` is true, and ends their open connections. Call it again whenever
+   * more client nodes are removed.
+   * @param isRemoved - gets the subject of a certificate, as Node.js formats it.
+   * @internal
+   */
+  refuseClients(isRemoved: (subject: string) => boolean): void {
+    checkFunction("isRemoved", isRemoved);
+    this.#clients.isRemoved = isRemoved;
+    for (const connection of this.#clients.removed) {
+      const reason = "the client node was removed from the cluster";
+      // A peer that does not read its last answers must not keep its connection.
+      const timer = this.#side.clock.setTimer(CALL_MS, () => connection.close(reason));
+      connection.onClose(() => timer.cancel());
+      this.#calls.dismiss(connection, reason);
+    }
+  }
+
   async close(): Promise<void> {
     this.#closed = true;
     for (const id of [...this.#peers.keys()]) this.removePeer(id);

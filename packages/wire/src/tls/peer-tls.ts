@@ -53,6 +53,11 @@ export function certificateNamesOf(socket: Socket | TLSSocket): string | undefin
   return "getPeerX509Certificate" in socket ? socket.getPeerX509Certificate()?.subjectAltName : undefined;
 }
 
+/** Subject of the peer's certificate, as Node.js formats it; undefined without one. */
+export function certificateSubjectOf(socket: Socket | TLSSocket): string | undefined {
+  return "getPeerX509Certificate" in socket ? socket.getPeerX509Certificate()?.subject : undefined;
+}
+
 /** Keying material that only the two ends of a TLS connection have; empty without TLS. */
 export function channelOf(socket: Socket | TLSSocket): Uint8Array {
   if (!("exportKeyingMaterial" in socket)) return new Uint8Array(0);

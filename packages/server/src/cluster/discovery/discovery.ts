@@ -127,6 +127,11 @@ export class Discovery {
     return null;
   }
 
+  /** True if a server has refused this client node as removed from the cluster. */
+  get isRemoved(): boolean {
+    return this.#wanted().some((address) => this.#hellos.refusalAt(address)?.isRemoved);
+  }
+
   /** True if the last handshake with any address that this node tries has failed, for another reason than a full server. */
   get isRefused(): boolean {
     return this.#wanted().some((address) => this.#hellos.refusalAt(address)?.isFull === false);

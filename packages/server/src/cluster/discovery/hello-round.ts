@@ -4,13 +4,15 @@ import { addressKey, type HelloAddress } from "./peer-address.ts";
 /** Shortest and longest time between two hellos to one address, in milliseconds. */
 const HELLO_MS_MIN = 100;
 const HELLO_MS_MAX = 2_000;
-/** The time until the next hello to a server that has no room for this client node. */
+/** The time until the next hello to a server that has no room for this client node, or knows it as removed. */
 const FULL_MS = 30_000;
 
 interface Refusal {
   readonly reason: string;
   /** The node is a server that has reached a limit of client nodes. The reason then says what to do. */
   readonly isFull: boolean;
+  /** The node is a server that knows this client node as removed. */
+  readonly isRemoved: boolean;
 }
 
 interface HelloTarget extends HelloAddress {
@@ -114,8 +116,9 @@ export class HelloRound {
       target.isItself = isDisterError(error, "DISTER_ERR_HANDSHAKE") && error.details["itself"] === true;
       const isRefused = isDisterError(error, "DISTER_ERR_HANDSHAKE") && !target.isItself;
       const isFull = isRefused && error.details["refusal"] === "full";
-      target.refusal = isRefused ? { reason: String(error.details["reason"]), isFull } : null;
-      target.waitMs = isFull ? FULL_MS : Math.min(HELLO_MS_MAX, target.waitMs * 2);
+      const isRemoved = isRefused && error.details["refusal"] === "removed";
+      target.refusal = isRefused ? { reason: String(error.details["reason"]), isFull, isRemoved } : null;
+      target.waitMs = isFull || isRemoved ? FULL_MS : Math.min(HELLO_MS_MAX, target.waitMs * 2);
     } finally {
       target.underWay = false;
       target.isTried = true;

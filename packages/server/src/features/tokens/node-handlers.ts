@@ -155,7 +155,7 @@ function issueCertificate(parts: NodeTokenParts): Handler<"certificate.issue"> {
     const { issueCredentials } = await import("@dister/certificates/signing");
     // The certificate contains no address. The caller's address can be that of a proxy on a server, and would let the caller pose
     // as that server to applications. A member signs its own addresses when it starts.
-    const node = { name, client, hosts: [], publicKey: query.key };
+    const node = { name, tokenId: token.id, client, hosts: [], publicKey: query.key };
     const { authority, ...credentials } = await issueCredentials(authorityOf(state), signerOf(parts), node);
     auth.isAudited = true;
     auth.changed = [token.name];

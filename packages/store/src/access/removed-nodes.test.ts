@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { RemovedNodes } from "./removed-nodes.ts";
+
+test("a certificate counts as removed by its token, and by its name only if it names no token", () => {
+  const removed = new RemovedNodes();
+  removed.add({ name: "web", tokenId: "A", index: 1 });
+  const certificates = [{ name: "web", tokenId: "A" }, { name: "web" }, { name: "web", tokenId: "B" }, { name: "db" }];
+  expect(certificates.map((node) => removed.has(node))).toEqual([true, true, false, false]);
+});
+
+test.each(["abc", "cba", "bac"])(
+  "the same node is forgotten at the limit, if the rows come in the order %s",
+  (order) => {
+    const removed = new RemovedNodes(2);
+    for (const name of order) removed.add({ name, tokenId: name, index: name === "a" ? 2 : 1 });
+    expect([..."abc"].filter((name) => removed.has({ name }))).toEqual(["a", "c"]);
+  },
+);

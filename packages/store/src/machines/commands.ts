@@ -20,6 +20,7 @@ import { changeInstances, deleteInstances } from "../services/apply-services.ts"
 import { putMachine, removeMachine, takeAddress, updateDrains, updatePresence } from "../services/machine-changes.ts";
 import { machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
+import { MOVED_CHECKS_VERSION, movedCheck } from "./moved-checks.ts";
 import { renameMachine } from "./rename.ts";
 import { ADDRESS, ALIASES, CONSUL_NODE, META, PLACE, REASON } from "./table.ts";
 
@@ -175,18 +176,21 @@ function giveInstances(context: Context, from: string, agent: string): void {
   changeInstances(context, services.ofAgent(from), (old) => ({ ...old, agent, definedIndex: applied.index }));
 }
 
-/** Updates the instances of an agent that still use the machine's old address (`from`) to its new address. */
+/** Updates the instances of an agent, and their checks, that still use the machine's old address (`from`) to its new address. */
 function moveInstances(context: Context, { agent, address, keepsAddress }: Join, from: string): void {
   if (address === from) return;
-  const { services } = context.state;
+  const { services, membership } = context.state;
+  const movesChecks = !keepsAddress && stateVersionOf(membership) >= MOVED_CHECKS_VERSION;
   const names = services.ofAgent(agent);
   const moved = names.flatMap((name) => {
     const instance = services.instance(name)!;
     const field = instance.local === undefined ? "host" : "local";
     const moves = instance.consul?.usesNodeAddress || (!keepsAddress && instance[field] === from);
-    return moves && !instance.expired
-      ? [{ name: name.service, instances: [{ ...definitionOf(instance), [field]: address }] }]
-      : [];
+    const checks = instance.checks.map((check) => (movesChecks ? movedCheck(check, from, address) : check));
+    const hasMovedCheck = checks.some((check, at) => check !== instance.checks[at]);
+    if (instance.expired || !(moves || hasMovedCheck)) return [];
+    const definition = { ...definitionOf(instance), checks, ...(moves && { [field]: address }) };
+    return [{ name: name.service, instances: [definition] }];
   });
   setInstances({ ...context, caller: undefined }, { services: moved });
   if (keepsAddress) return;

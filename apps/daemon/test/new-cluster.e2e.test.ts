@@ -76,7 +76,7 @@ async function expectAbove(setup: Setup, old: ReadonlyMap<string, number>): Prom
   return numbers;
 }
 
-async function save({ cluster }: Setup, name: string): Promise<string> {
+async function save({ cluster }: Pick<Setup, "cluster">, name: string): Promise<string> {
   const path = join(cluster.directory, name);
   writeFileSync(path, Buffer.from(await (await fetch(`${cluster.url(0)}/api/v1/cluster/snapshot`)).arrayBuffer()));
   return path;
@@ -151,4 +151,34 @@ test("a restored server checks the instances of its former agent again, and keep
   expect(await (await setup.consul("session/list")).json()).toHaveLength(1);
   await register("other");
   expect(Object.keys((await (await setup.consul("agent/services")).json()) as object).sort()).toEqual(["other", "web"]);
+});
+
+test("a client node repeats what the backup lacks, and undoes no removal or drain that the backup has", async () => {
+  const ports = await reservePorts(2);
+  const cluster = await DaemonCluster.start(1, (name) => [`--ConsulPort=${ports[Number(name.at(-1)) - 1]}`]);
+  onTestFinished(() => cluster.close());
+  await cluster.add({ Role: "client" });
+  const atClient = (path: string, body?: object): Promise<boolean> =>
+    fetch(`http://127.0.0.1:${ports[1]}/v1/agent/${path}`, { method: "PUT", body: JSON.stringify(body ?? {}) }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  const atServer = (method: string, path: string, body?: object) =>
+    api(cluster.url(0), method, `/api/v1/${path}`, body);
+  await until(() => atClient("service/register", { Name: "removed" }));
+  expect(await atClient("service/register", { Name: "drained" })).toBe(true);
+  expect(await atClient("service/maintenance/drained?enable=false")).toBe(true);
+  await atServer("DELETE", "services/removed");
+  await atServer("PUT", "services/drained/instances/drained@node2/mode", { mode: "draining" });
+  const backup = await save({ cluster }, "backup");
+  expect(await atClient("service/register", { Name: "later" })).toBe(true);
+
+  await cluster.kill(0);
+  rmSync(cluster.dataDirectory(0), { recursive: true });
+  expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
+  cluster.run(0);
+  await cluster.ready([0]);
+  await until(async () => (await atServer("GET", "services/later")).status === 200);
+  expect((await atServer("GET", "services/removed")).status).toBe(404);
+  expect((await atServer("GET", "services/drained")).data).toMatchObject({ instances: [{ inUse: false }] });
 });

@@ -140,22 +140,25 @@ it.each([
 ])(
   "after the restore of a backup that is %d minutes old, the usability of what was in use is %s",
   async (minutes, used) => {
-    const instances = ["was-passing", "was-critical"].map((id) => ({ id, host: "h", port: 1 }));
+    const instances = ["was-passing", "also-passing", "was-critical"].map((id) => ({ id, host: "h", port: 1 }));
     const strict = { ...service("strict", instances), lastResort: false };
     const { services } = await restoredFrom(
       [
         { type: "serviceSet", services: [service("s", instances), strict] },
-        ...["s", "strict"].flatMap((name) => [found(name, ["was-passing"], 1), found(name, ["was-critical"], 0)]),
+        ...["s", "strict"].flatMap((name) => [
+          found(name, ["was-passing", "also-passing"], 1),
+          found(name, ["was-critical"], 0),
+        ]),
       ],
       false,
       Date.now() - minutes * 60_000,
     );
     expect(services.map((one) => one.instances.map(usability))).toEqual([
-      [used, "none"],
-      ["none", "none"],
+      [used, used, "none"],
+      ["none", "none", "none"],
     ]);
     expect(services.flatMap((one) => one.instances.map(({ checkStates }) => checkStates[0]!.status))).toEqual(
-      Array(4).fill("unknown"),
+      Array(6).fill("unknown"),
     );
   },
 );

@@ -22,6 +22,7 @@ import type { Routes } from "./calls/route.ts";
 import { kvRoutes } from "./kv/kv-routes.ts";
 import { sessionRoutes } from "./kv/session-routes.ts";
 import { briefingRoutes } from "./outage/briefing.ts";
+import { confirmationRoutes } from "./outage/confirmation.ts";
 import { agentRoutes } from "./services/agent-routes.ts";
 import { catalogReads } from "./services/catalog-reads.ts";
 import { catalogRoutes } from "./services/catalog-routes.ts";
@@ -86,6 +87,7 @@ export class ConsulApi implements HttpAdapter {
       catalogReads,
       healthRoutes,
       briefingRoutes,
+      confirmationRoutes,
       (): Routes => (daemon === undefined ? {} : daemonRoutes(parts, daemon)),
     ]) {
       for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {

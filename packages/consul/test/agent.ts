@@ -33,6 +33,8 @@ export class Agent {
   readonly #api: ConsulApi;
   /** Runs once between the plan of a write and its entry. */
   beforeWrite: (() => Promise<unknown>) | undefined;
+  /** Without this, no instance has an agent. */
+  joinAgent: (() => Promise<string>) | undefined;
 
   static async open(options?: ConsulOptions): Promise<Agent> {
     const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
@@ -98,6 +100,7 @@ export class Agent {
       body: async () => sent,
       admit: () => undefined,
       hold: () => undefined,
+      joinAgent: this.joinAgent,
       turn: async () => undefined,
     });
     const bytes = Buffer.from(body instanceof Uint8Array ? body : [...body].join(""));
@@ -106,8 +109,8 @@ export class Agent {
 
   /** The JSON of a successful call. */
   /** Lets the agent of a machine join. */
-  join(name: string, address: string) {
-    const claim = { name, address, aliases: [], agent: name.padStart(16, "A"), place: { directory: "", boot: "" } };
+  join(name: string, address: string, agent = name.padStart(16, "A")) {
+    const claim = { name, address, aliases: [], agent, place: { directory: "", boot: "" } };
     return this.write({
       type: "machineJoin",
       ...claim,

@@ -20,6 +20,8 @@ export class CutAgent {
   isDiskFull = false;
   rules = 1;
   cluster = "first";
+  /** What the heartbeats say about the instances of the agent. */
+  instancesVersion = "";
   latencyMs = 0;
   #server: Agent;
   readonly #token: string | undefined;
@@ -65,11 +67,16 @@ export class CutAgent {
         file: { read: async () => this.text, write },
         rules: () => (["up", "name taken"].includes(this.#link) ? this.rules : undefined),
         cluster: () => this.cluster,
+        instancesVersion: () => this.instancesVersion,
         relay: { identify: ({ secret }) => ({ account: undefined, secret }), send: (request) => this.#send(request) },
       },
       this.#token,
     );
     await this.#relay.start();
+  }
+
+  delivery(): Promise<void> {
+    return this.#relay.delivery();
   }
 
   async pass(ms: number): Promise<void> {
@@ -113,7 +120,7 @@ export class CutAgent {
       const line = `${method} ${url.slice("/v1/".length)}${url.includes("?") ? "&" : "?"}token=${secret}`;
       if (method === "PUT") this.delivered.push(`${url} ${Buffer.from(body).toString()}`);
       const { status, headers, text } = await this.#server.call(line, Buffer.from(body));
-      if (link === "up") return { status, headers, body: [text] };
+      if (link === "up") return { status, headers, body: [text], logId: this.#server.store.appliedLogId() };
     }
     await new Promise<void>((resolve) => this.clock.setTimer(8_000, resolve));
     throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "" });

@@ -306,3 +306,35 @@ it("a client node that would join again is removed only after it has stopped", {
   expect((await request(server!, "DELETE", "/api/v1/members/client9")).status).toBe(204);
   expect(cluster.state.machine("client9")).toBeUndefined();
 });
+
+it("heartbeats tell an agent of a drain and of a removal at another node", async () => {
+  cluster = new MemoryCluster();
+  const [server] = await cluster.bootstrap(3);
+  const client = await startAgent(9);
+  const { agent } = client.node;
+  await register(client, [{ checks: [] }]);
+  await until(() => agent.instancesVersion !== "");
+  const registered = agent.instancesVersion;
+  await request(server!, "PUT", "/api/v1/services/web/instances/i0/mode", { mode: "draining" });
+  await until(() => agent.instancesVersion !== registered);
+  await request(server!, "DELETE", "/api/v1/services/web");
+  await until(() => agent.instancesVersion === "");
+});
+
+it("an agent holds the results of its checks until its node has delivered what is waiting", async () => {
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  const client = await startAgent(9);
+  const [asked, delivered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  client.node.agent.beforeResults = () => {
+    asked.resolve();
+    return delivered.promise;
+  };
+  const backend = await Backend.open();
+  await register(client, [checked(backend)]);
+  await asked.promise;
+  await request(client, "POST", "/api/v1/batch/set-keys", { later: "than the result" });
+  expect(statuses()).toBe("0");
+  delivered.resolve();
+  await until(() => statuses() === "1");
+});

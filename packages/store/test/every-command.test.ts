@@ -100,6 +100,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   portStatus: fc.record({
     changes: few(fc.record({ ...instance, definedIndex: number, failure: fc.constantFrom(...PORT_FAILURES) })),
   }),
+  lastResortStart: fc.record({ instances: few(fc.record({ ...instance, definedIndex: number })) }),
   lastResortEnd: fc.record({ instances: few(fc.record({ ...instance, untilMs: number })) }),
   instanceSet: fc.record({ services, ifLease: number }, { requiredKeys: ["services"] }),
   instanceDelete: fc.record({ instances: few(fc.record(instance)) }),

@@ -171,6 +171,8 @@ export type {
   InstanceSetCommand,
   LastResortEnd,
   LastResortEndCommand,
+  LastResortStart,
+  LastResortStartCommand,
   ModeChange,
   PortChange,
   PortStatusCommand,

@@ -89,9 +89,14 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
       read: async () => (existsSync(path) ? readFile(path, "utf8") : undefined),
       write: (text: string) => replaceFile(path, text, { mode: 0o600 }),
     };
-    const components = { ...parts, file, relay: node.relay, rules: () => node.rulesLogId, cluster: () => node.cluster };
-    const relay = new KeepingRelay(components, Agent.token || undefined);
+    const followed = {
+      rules: () => node.rulesLogId,
+      cluster: () => node.cluster,
+      instancesVersion: () => node.agent.instancesVersion,
+    };
+    const relay = new KeepingRelay({ ...parts, ...followed, file, relay: node.relay }, Agent.token || undefined);
     await relay.start();
+    node.agent.beforeResults = () => relay.delivery();
     parts.closers.push(() => relay.stop());
     const adapter = new ConsulRelay(relay, Consul, daemonOf(node.agent, parts));
     await open(

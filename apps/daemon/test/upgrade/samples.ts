@@ -80,6 +80,7 @@ export const SAMPLES: {
   serviceStatus: [
     { changes: [{ service: "web", id: "a", check: "1", definedIndex: 4, status: "passing", output: "ok" }] },
   ],
+  lastResortStart: [{ instances: [{ service: "web", id: "a", definedIndex: 1 }] }],
   lastResortEnd: [{ instances: [{ service: "web", id: "a", untilMs: 1 }] }],
   portStatus: [{ changes: [{ service: "web", id: "b", definedIndex: 4, failure: "refused" }] }],
   instanceMode: [{ changes: [{ service: "web", id: "b", mode: "draining" }] }],

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { isExpired } from "@dister/model/access";
 import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
 import { type AdapterReply, ANONYMOUS, assertNotNewer } from "@dister/types/internal";
-import type { AcceptedRequests } from "./accepted-requests.ts";
+import type { AcceptedRequests, Written } from "./accepted-requests.ts";
 import type { Inventory, ListedCheck, Rights } from "./briefing.ts";
 import { isReport, LocalCall, type LocalRequest, type Sent } from "./local-call.ts";
 
@@ -24,8 +24,11 @@ export interface MemoryComponents {
   readonly logger: Logger;
 }
 
-/** A PUT that the agent has acknowledged during an outage, and keeps until a server has answered it. */
-export interface KeptRequest extends Sent {
+/**
+ * A PUT that the agent has acknowledged during an outage, and keeps until a server has answered it. It has a `logId` only if it is
+ * repeated after a restore.
+ */
+export interface KeptRequest extends Written {
   /** The name of the token that sent the request. */
   readonly owner: string;
   /**

@@ -46,6 +46,8 @@ export interface Briefing {
    * parameter `inventory`, using its own agent token.
    */
   readonly inventory?: Inventory | undefined;
+  /** Present with `inventory` if the cluster was restored: the last log id of the former cluster that the backup contains. */
+  readonly backupLogId?: number | undefined;
 }
 
 export function briefingRoutes(parts: RouteParts): Routes {
@@ -68,7 +70,9 @@ export function briefingRoutes(parts: RouteParts): Routes {
         ownsMachine: isValid && machineNeeds(node().name).every((need) => access.allows(need)),
       };
       const isAgent = rights.ownsMachine && access.allows({ right: "agent", name: node().name.toLowerCase() });
-      return json({ rights, inventory: isAgent && query.has("inventory") ? inventoryOf(node(), parts) : undefined });
+      if (!isAgent || !query.has("inventory")) return json({ rights });
+      const backupLogId = backend.state.machine(node().name)?.backupLogId;
+      return json({ rights, inventory: inventoryOf(node(), parts), backupLogId });
     },
   };
 }

@@ -2,9 +2,10 @@ import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
-import { AcceptedRequests } from "./accepted-requests.ts";
+import { AcceptedRequests, type Written } from "./accepted-requests.ts";
 import { AgentMemory, keyOf, type MemoryComponents } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
+import { type Confirmation, confirmationOf } from "./confirmation.ts";
 import { localRequestOf, type Sent } from "./local-call.ts";
 
 /** Milliseconds between two rounds of background work. A waiting request looks at the connection every `POLL_MS`. */
@@ -23,12 +24,18 @@ const DELIVERY_WAIT_MS = 2_000;
 /** How often the inventory is refreshed while a server answers, in milliseconds. */
 const BRIEFING_MS = 10_000;
 
+interface Answer extends Pick<AdapterReply, "status" | "logId"> {
+  readonly text: string;
+}
+
 export interface KeepingComponents extends MemoryComponents {
   readonly relay: AdapterRelay;
   /** Returns the version of the cluster's access rules, or undefined while no server with a leader answers. */
   readonly rules: () => number | undefined;
   /** Returns the id of the followed cluster, which a restore changes. Empty until a server was found. */
   readonly cluster: () => string;
+  /** Returns a text that changes with the instances of this node's agent. */
+  readonly instancesVersion: () => string;
 }
 
 /**
@@ -39,7 +46,8 @@ export interface KeepingComponents extends MemoryComponents {
  * - Cut off: requests about this machine are answered from the copy, and the writes among them are queued ("kept").
  * - Connected, with queued writes: they are delivered one at a time, before any later write of the agent.
  *
- * When a restored cluster replaces the followed one, the writes that the former has accepted are queued again.
+ * When a restored cluster replaces the followed one, the writes that the former has accepted are queued again. Those that the
+ * backup contains are not delivered, because they would undo later changes. The relay then confirms the services that were in use.
  */
 export class KeepingRelay implements AdapterRelay {
   readonly #components: KeepingComponents;
@@ -48,6 +56,12 @@ export class KeepingRelay implements AdapterRelay {
   readonly #accepted = new AcceptedRequests();
   /** The cluster that has accepted those requests. */
   #cluster = "";
+  /** The last log id in the backup from which that cluster was restored; 0 if it names none, and undefined until it was asked. */
+  #backupLogId: number | undefined;
+  /** What the restored cluster has yet to be told. */
+  #confirmation: Confirmation | undefined;
+  /** The version of the agent's instances before the inventory was last fetched. */
+  #instancesVersion = "";
   readonly #stopped = new AbortController();
   /** The secrets of the tokens that were used since this node started and whose rights are cached for outages, by their hash. */
   readonly #secrets = new Map<string, string | undefined>([[keyOf(undefined), undefined]]);
@@ -85,6 +99,15 @@ export class KeepingRelay implements AdapterRelay {
     return { secret, account: this.#memory.rightsOf(secret)?.token?.name ?? account };
   };
 
+  /** Resolves when no queued write is left, or none has been delivered for `DELIVERY_WAIT_MS`. */
+  async delivery(): Promise<void> {
+    const { clock } = this.#components;
+    this.#noticeRestore();
+    const startMs = clock.nowMs();
+    const endMs = (): number => Math.max(startMs, this.#deliveredMs) + DELIVERY_WAIT_MS;
+    while (this.#memory.kept.length > 0 && clock.nowMs() < endMs()) await sleep(clock, POLL_MS);
+  }
+
   async send(request: RelayedRequest): Promise<AdapterReply> {
     const { relay, clock } = this.#components;
     const memory = this.#memory;
@@ -112,7 +135,7 @@ export class KeepingRelay implements AdapterRelay {
     if (reply.status !== 200 || local === undefined) return reply;
     if (method !== "GET") {
       this.#writeCount++;
-      this.#accepted.add(local, sent, clock.wallMs());
+      this.#accepted.add({ ...sent, logId: reply.logId }, clock.wallMs());
       this.#noticeRestore();
     }
     if (memory.rightsOf(secret) === undefined) await this.#brief(secret).catch(() => undefined);
@@ -156,7 +179,11 @@ export class KeepingRelay implements AdapterRelay {
   #noticeRestore(): void {
     const former = this.#cluster;
     this.#cluster = this.#components.cluster();
-    if (former !== "" && former !== this.#cluster) this.#memory.repeat(this.#accepted.take(this.#memory.inventory));
+    if (former === "" || former === this.#cluster) return;
+    const { inventory } = this.#memory;
+    this.#backupLogId = undefined;
+    this.#confirmation = inventory && confirmationOf(inventory);
+    this.#memory.repeat(this.#accepted.take(inventory));
   }
 
   async #run(): Promise<void> {
@@ -174,35 +201,69 @@ export class KeepingRelay implements AdapterRelay {
   }
 
   async #catchUp(): Promise<void> {
-    const { rules, clock } = this.#components;
+    const { rules } = this.#components;
     const memory = this.#memory;
     this.#noticeRestore();
     while (memory.kept.length > 0) await this.#deliverOldest();
+    await this.#confirm();
     for (const key of new Set([keyOf(undefined), ...memory.rights.keys()])) {
       if (rules() === undefined || memory.rights.get(key)?.rules === rules()) continue;
       if (this.#secrets.has(key)) await this.#brief(this.#secrets.get(key));
       else memory.rights.delete(key);
     }
-    if (clock.nowMs() < this.#briefingDueMs) return;
+    await this.#refreshInventory();
+  }
+
+  async #refreshInventory(): Promise<void> {
+    const { instancesVersion, clock } = this.#components;
+    const memory = this.#memory;
+    const version = instancesVersion();
+    if (clock.nowMs() < this.#briefingDueMs && version === this.#instancesVersion) return;
     const writeCount = this.#writeCount;
-    // `identify` throws here if the token of the agent would be sent without TLS.
-    const { secret } = this.identify({ secret: this.#agentToken, address: "127.0.0.1", channel: "loopback" });
-    const briefing = await this.#brief(secret, "?inventory");
+    const cluster = this.#cluster;
+    const briefing = await this.#brief(this.#agentSecret(), "?inventory");
     this.#noticeRestore();
     // Discard the briefing if a write was acknowledged in the meantime, because the briefing may lack it.
-    if (this.#writeCount !== writeCount || memory.kept.length > 0) return;
+    if (this.#writeCount !== writeCount || memory.kept.length > 0 || this.#cluster !== cluster) return;
     memory.inventory = briefing?.inventory;
-    if (memory.inventory !== undefined) this.#accepted.keepOnly(memory.inventory);
+    if (briefing?.inventory !== undefined) this.#accepted.follow(briefing.inventory, briefing.logId);
     this.#briefingDueMs = clock.nowMs() + BRIEFING_MS;
+    this.#instancesVersion = version;
+  }
+
+  /** @throws DisterError if the token of the agent would be sent without TLS. */
+  #agentSecret(): string | undefined {
+    return this.identify({ secret: this.#agentToken, address: "127.0.0.1", channel: "loopback" }).secret;
+  }
+
+  /** A refusal is ignored, because the services then only wait for their first results. */
+  async #confirm(): Promise<void> {
+    const confirmation = this.#confirmation;
+    if (confirmation === undefined) return;
+    const body = JSON.stringify(confirmation);
+    await this.#exchange("PUT", { url: "/v1/agent/dister-confirm", body, secret: this.#agentSecret() });
+    if (this.#confirmation === confirmation) this.#confirmation = undefined;
+  }
+
+  async #isInBackup({ logId }: Written): Promise<boolean> {
+    if (logId === undefined) return false;
+    this.#backupLogId ??= (await this.#brief(this.#agentSecret(), "?inventory"))?.backupLogId ?? 0;
+    return logId <= this.#backupLogId;
   }
 
   async #deliverOldest(): Promise<void> {
     const memory = this.#memory;
     await Promise.all(this.#abandoned);
     const request = memory.kept[0]!;
-    const { status, text: reason } = await this.#exchange("PUT", { ...request, ...memory.current(request) });
+    const {
+      status,
+      text: reason,
+      logId,
+    } = (await this.#isInBackup(request))
+      ? { status: 200, text: "", logId: request.logId }
+      : await this.#exchange("PUT", { ...request, ...memory.current(request) });
     const wallMs = request.report?.wallMs ?? this.#components.clock.wallMs();
-    if (status === 200) this.#accepted.add(localRequestOf("PUT", request.url)!, request, wallMs);
+    if (status === 200) this.#accepted.add({ ...request, logId }, wallMs);
     else {
       const { url, serviceId, owner: token } = request;
       this.#components.logger.warn("kept request refused", {
@@ -223,9 +284,9 @@ export class KeepingRelay implements AdapterRelay {
    * Asks a server for the rights of a token, and stores them for use during an outage. If the server refuses the token, its
    * stored rights are deleted.
    */
-  async #brief(secret: string | undefined, query = ""): Promise<Briefing | undefined> {
+  async #brief(secret: string | undefined, query = ""): Promise<(Briefing & Pick<Answer, "logId">) | undefined> {
     const rules = this.#components.rules() ?? -1;
-    const { status, text } = await this.#exchange("GET", {
+    const { status, text, logId } = await this.#exchange("GET", {
       url: `/v1/agent/dister-briefing${query}`,
       body: "",
       secret,
@@ -239,23 +300,23 @@ export class KeepingRelay implements AdapterRelay {
     const confirmed = briefing.rights.hasTokens ? secret : undefined;
     this.#memory.rights.set(keyOf(confirmed), { ...briefing.rights, rules });
     this.#secrets.set(keyOf(confirmed), confirmed);
-    return briefing;
+    return { ...briefing, logId };
   }
 
   /**
    * Sends a Consul request to a server, and returns the status and text of the reply.
    * @throws DisterError if no server answers or the failure is temporary. The request must then be repeated.
    */
-  async #exchange(method: "GET" | "PUT", { url, body, secret }: Sent): Promise<{ status: number; text: string }> {
+  async #exchange(method: "GET" | "PUT", { url, body, secret }: Sent): Promise<Answer> {
     const { signal } = this.#stopped;
     const changes = method === "GET" ? [] : (["services"] as const);
     const request = { method, url, secret, body: Buffer.from(body), waitMs: 0, changes, signal };
-    const { status, headers, body: received } = await this.#components.relay.send(request);
+    const { status, headers, body: received, logId } = await this.#components.relay.send(request);
     signal.throwIfAborted();
     const text = received instanceof Uint8Array ? Buffer.from(received).toString() : [...received].join("");
     if (RETRYABLE_HEADER in headers || NAME_TAKEN_HEADER in headers)
       throw new DisterError("DISTER_ERR_NO_SERVER", { reason: text });
-    return { status, text };
+    return { status, text, logId };
   }
 
   #save(): Promise<void> {

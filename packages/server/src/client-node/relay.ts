@@ -89,8 +89,8 @@ export class Relay implements AgentLink {
     const { method, url, secret, body, waitMs, signal } = request;
     const head = { method, url, secret, agent: await credentials(), needsLeader };
     const bytes = await forwarder.exchange(server, head, { body, timeoutMs: waitMs + ATTEMPT_MS, signal });
-    const { logId, ...reply } = decodeRelayedReply(bytes);
-    reads.answered(logId, request.changes);
+    const reply = decodeRelayedReply(bytes);
+    reads.answered(reply.logId, request.changes);
     return reply;
   }
 

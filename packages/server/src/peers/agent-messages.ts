@@ -63,6 +63,8 @@ export interface AgentAnswer {
    * the state of the server can be a moment behind.
    */
   readonly checksVersion: string | null;
+  /** Changes with the definitions, modes, and health of the agent's instances. A server of 0.6.0 does not send it. */
+  readonly instancesVersion?: string | undefined;
   /** The leader has no results from the agent, which must send all of them, or an empty list. */
   readonly wantsVotes: boolean;
 }

@@ -3,7 +3,7 @@ import { checkInteger, checkNumber, checkObject } from "@dister/types/internal/a
 import { getAccess, setAccess } from "../access/table.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
-import { handOverToNewMembers } from "./restored-instances.ts";
+import { handOverToNewMembers, recordBackupPosition } from "./restored-instances.ts";
 
 // A cluster that starts from old data must use log indexes above all that were used since: by the old cluster, or by clusters
 // restored from this or any other backup. These clusters share only the wall clock, so the first index is derived from it.
@@ -75,6 +75,7 @@ export function startIndex(old: OldNumbers): number {
 export function renumber(state: State, index: number): void {
   const { keys, services, machines, leases, locks } = state;
   const logId = logIdOf(index, 0);
+  recordBackupPosition(state);
   state.applied = { index, term: state.applied.term };
   state.appliedLogId = logId;
   state.serviceLogId = logId;

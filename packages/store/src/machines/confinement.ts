@@ -57,6 +57,7 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
     case "serviceDelete":
       return command.names.flatMap(wholeService);
     case "instanceDelete":
+    case "lastResortStart":
       return command.instances.flatMap((name) => instance(name));
     case "instanceMode":
       return command.changes.flatMap((name) => instance(name));

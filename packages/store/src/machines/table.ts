@@ -45,6 +45,7 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     formerAddress: optional(ADDRESS),
     consul: optional(CONSUL_NODE),
     restored: optional(constant(true)),
+    backupLogId: optional(uint()),
   }),
   keyOf: ({ name }) => name.toLowerCase(),
   rows: ({ machines }) => machines.rows,

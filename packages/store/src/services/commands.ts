@@ -5,6 +5,7 @@ import {
   type InstanceConfig,
   type InstanceName,
   type LastResortEnd,
+  type LastResortStart,
   type ModeChange,
   PORT_FAILURES,
   type PortChange,
@@ -18,6 +19,7 @@ import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
 import { REVISION_CHARS, REVISIONS_VERSION } from "../core/revisions.ts";
 import { changeInstances, deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
+import { asConfirmed } from "./confirmed-instances.ts";
 import { definitionJson, parseDefinition, SETTINGS } from "./definition.ts";
 import { withoutLastResort, withPortFailure } from "./instance-changes.ts";
 import { removeForgottenMachines } from "./machine-changes.ts";
@@ -27,6 +29,9 @@ import { CHECK_OUTPUT } from "./table.ts";
 
 /** The first state version in which the leader can end the last resort of a silent instance before its time. */
 export const LAST_RESORT_END_VERSION = 6;
+
+/** The first state version in which an agent can confirm an instance after a restore. */
+const LAST_RESORT_START_VERSION = 6;
 
 /** Instances in one command: enough for the results of one round of checks of the largest service. */
 const INSTANCES_MAX = LIMITS.serviceInstancesMax;
@@ -102,6 +107,18 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
     grows: "nothing",
     apply: ({ changes }, context) =>
       changeInstances(context, changes, (old, service, change) => withPortFailure(context, service, old, change)),
+  },
+  lastResortStart: {
+    tag: 32,
+    since: LAST_RESORT_START_VERSION,
+    codec: struct({
+      instances: list(struct<LastResortStart>({ ...INSTANCE_NAME, definedIndex: uint() }), INSTANCES_MAX),
+    }),
+    grows: "nothing",
+    apply: ({ instances }, context) =>
+      changeInstances(context, instances, (old, service, { definedIndex }) =>
+        old.definedIndex === definedIndex ? asConfirmed(context, service, old) : old,
+      ),
   },
   lastResortEnd: {
     tag: 31,

@@ -53,6 +53,8 @@ export interface Machine {
   readonly addressTaken?: true;
   /** Present on the machine of a member from a restore until an agent joins. A member with its address takes its instances over. */
   readonly restored?: true;
+  /** Present after a restore or recovery: the last log id of the former cluster that this cluster has got. */
+  readonly backupLogId?: number;
   /**
    * The machine's previous address, as long as the machine still has it too. The instances at that address move when the machine
    * loses it.

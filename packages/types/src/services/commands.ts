@@ -101,6 +101,17 @@ export interface PortStatusCommand {
   readonly changes: readonly PortChange[];
 }
 
+export interface LastResortStart extends InstanceName {
+  /** The `definedIndex` of the instance. It identifies the address that the agent has confirmed. */
+  readonly definedIndex: number;
+}
+
+/** Makes instances last resorts until their first results, because their agent has seen them in use before a restore. */
+export interface LastResortStartCommand {
+  readonly type: "lastResortStart";
+  readonly instances: readonly LastResortStart[];
+}
+
 export interface LastResortEnd extends InstanceName {
   /** The `lastResortUntilMs` of the instance. It identifies the silence that the evidence is about. */
   readonly untilMs: number;
@@ -118,6 +129,7 @@ export type ServiceCommand =
   | ServiceDeleteCommand
   | ServiceStatusCommand
   | PortStatusCommand
+  | LastResortStartCommand
   | LastResortEndCommand
   | InstanceSetCommand
   | InstanceDeleteCommand

@@ -59,6 +59,8 @@ export interface AdapterReply {
   readonly body: Uint8Array | Iterable<string>;
   /** Present if other requests can get the same body, which is then encoded only once. */
   readonly bodyKey?: BodyKey | undefined;
+  /** Present in the reply of a relay: the log id that the server had applied when it answered. */
+  readonly logId?: number | undefined;
 }
 
 /** Identifies the body of a reply. Bodies with the same name and the same sources must be equal. */

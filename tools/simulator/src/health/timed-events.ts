@@ -104,7 +104,10 @@ export async function restore(
   startServers: () => Promise<void>,
 ): Promise<void> {
   const { world, site } = scene;
-  const hasPassing = [...site.instances].some((one) => site.passes(one));
+  const passingCount = [...site.instances].filter((one) => site.passes(one)).length;
+  // The only passing instance among several may be a replaced primary, and so waits for its first result.
+  const isAlone = world.cluster.history.state.service(SERVICE)?.instances.length === 1;
+  const mustAnswer = passingCount >= (isAlone ? 1 : 2);
   const replace = async (): Promise<void> => {
     const former = scene.caller.running!.node.cluster;
     await world.cluster.create(await world.cluster.backup());
@@ -116,7 +119,7 @@ export async function restore(
     await wait(scene, TTL_MS);
   };
   await whileAsking(scene, replace(), (ports) => {
-    if (hasPassing && ports.length === 0) world.fail("false-alarms", "during a restore, DNS has no instance");
+    if (mustAnswer && ports.length === 0) world.fail("false-alarms", "during a restore, DNS has no instance");
   });
 }
 

@@ -33,15 +33,24 @@ export function agentIdOf({ key, name }: Pick<AgentCredentials, "key" | "name">)
 export class AgentRegistry {
   readonly #state: AgentState;
   readonly #checks = new Map<string, AgentsChecks>();
+  readonly #versions = new Map<string, string>();
   readonly #stopListening: readonly (() => void)[];
 
   constructor(state: AgentState) {
     this.#state = state;
     this.#stopListening = [
       state.onChange((event) => {
-        if (event.type === "service") for (const agent of agentsIn(event)) this.#checks.delete(agent);
+        if (event.type !== "service") return;
+        for (const agent of agentsIn(event)) this.#checks.delete(agent);
+        for (const { instance, previous } of event.instances) {
+          this.#versions.delete(instance?.agent ?? "");
+          this.#versions.delete(previous?.agent ?? "");
+        }
       }),
-      state.onReset(() => this.#checks.clear()),
+      state.onReset(() => {
+        this.#checks.clear();
+        this.#versions.clear();
+      }),
     ];
   }
 
@@ -52,6 +61,19 @@ export class AgentRegistry {
   instancesOf(agent: string): (InstanceName & { readonly instance: ServiceInstance })[] {
     const all = this.#state.instancesOfAgent(agent).map((name) => ({ ...name, instance: this.#state.instance(name)! }));
     return all.filter(({ instance }) => !isAbsent(instance));
+  }
+
+  /** Returns a short hash of the definitions, modes, and health of an agent's instances. It is the same on every member. */
+  versionOf(agent: string): string {
+    const known = this.#versions.get(agent);
+    if (known !== undefined) return known;
+    const lines = this.instancesOf(agent).map(({ service, instance: { id, definedIndex, tags, mode, health } }) =>
+      JSON.stringify([service, id, definedIndex, tags, mode, health]),
+    );
+    if (lines.length === 0) return "";
+    const version = createHash("sha256").update(lines.sort().join()).digest().toString("base64", 0, 6);
+    this.#versions.set(agent, version);
+    return version;
   }
 
   /**

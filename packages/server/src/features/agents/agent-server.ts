@@ -135,7 +135,9 @@ export class AgentServer {
     if (isAccepted) this.#heard.add(id);
     const periodMs = Math.min(HEARTBEAT_MS, request.leaseMs / HEARTBEATS_PER_LEASE);
     if (waits) await this.#nextChange(id, untilHeartbeat(clock.nowMs(), id, periodMs));
-    return { checksVersion: isAccepted ? agents.checksOf(id).version : null, wantsVotes: this.#heard.takeWanted(id) };
+    const wantsVotes = this.#heard.takeWanted(id);
+    if (!isAccepted) return { checksVersion: null, wantsVotes };
+    return { checksVersion: agents.checksOf(id).version, instancesVersion: agents.versionOf(id), wantsVotes };
   }
 
   /** False if this member has been unable to pass heartbeats to the leader for so long that an agent must find another server. */

@@ -92,6 +92,17 @@ export interface AgentParts {
  * differ from the record of its machine, they are refused, and the agent joins again.
  */
 export class Agent {
+  /**
+   * Results of checks are sent only when this has resolved. The code that creates the node sets it, so that no instance passes
+   * with a definition that a waiting request is about to replace.
+   * @internal
+   */
+  beforeResults: (() => Promise<void>) | undefined;
+  /**
+   * Changes with the definitions, modes, and health of the agent's instances, as heartbeats report them.
+   * @internal
+   */
+  instancesVersion = "";
   readonly #parts: AgentParts;
   readonly #options: AgentOptions;
   readonly #checker: Checker;
@@ -171,7 +182,8 @@ export class Agent {
   }
 
   /** Takes the answer to a heartbeat that has carried this agent. */
-  answered({ checksVersion, wantsVotes }: AgentAnswer): void {
+  answered({ checksVersion, instancesVersion, wantsVotes }: AgentAnswer): void {
+    this.instancesVersion = instancesVersion ?? this.instancesVersion;
     if (checksVersion !== this.#received.version) this.#isOutdated.resolve();
     if (wantsVotes) this.#sender?.sendAll();
   }
@@ -335,6 +347,7 @@ export class Agent {
       clock,
       logger,
       send: async (votes, isAll) => {
+        if (this.beforeResults !== undefined) await this.beforeResults();
         await link.call("agent.votes", { ...(await this.credentials()), votes, isAll });
         return undefined;
       },

@@ -1,4 +1,5 @@
-import { type FileContents, readContents, readItems } from "../checks/file-check.ts";
+import { join } from "node:path";
+import { corruptAt, type FileContents, readContents, readItems } from "../checks/file-check.ts";
 import {
   type FoundFile,
   findFiles,
@@ -12,6 +13,7 @@ import { inspectTail, type Tail } from "../checks/tail.ts";
 import { firstRecordsBytes } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
 import type { Seal } from "../files/seal.ts";
+import { readStartMark } from "../files/start-mark.ts";
 import { fileNameOf } from "../format/file-header.ts";
 import type { RecordWindow } from "../format/record-window.ts";
 import type { StateValues } from "../format/state-slot.ts";
@@ -49,6 +51,7 @@ export function inspectLog(
   const found = findFiles(context);
   if (found.length === 0) return undefined;
   const current = newestGeneration(found);
+  assertNoLostStart(context, current[0]);
   const linked: LinkedFile[] = [];
   let file = current[0];
   for (;;) {
@@ -74,6 +77,16 @@ export function inspectLog(
   const removed = current.slice(linked.length).reverse();
   const older = found.filter((each) => !current.includes(each));
   return { linked, leftovers: [...removed, ...older].map(({ path }) => path), contents, tail, items };
+}
+
+/** Refuses a log whose first file continues a file that no compaction has removed, unless the caller accepts that loss. */
+function assertNoLostStart(context: LogContext, { baseIndex, beginning }: IntactFile): void {
+  const marked = context.canRepair ? undefined : readStartMark(context);
+  // The first file after a reset continues no file. A crash can leave it with the mark from before the reset.
+  if (marked === undefined || baseIndex <= marked || beginning.header.previousBaseIndex === 0) return;
+  const advice = "Put the file back, or open the log with canRepair: true to go on without them";
+  const reason = `the first file is missing. Entries ${marked} to ${baseIndex - 1} are lost. ${advice}`;
+  throw corruptAt(join(context.directory, fileNameOf(marked)), 0, reason);
 }
 
 /** Returns the reason if the log ends earlier than it did when it was closed. No crash can explain that. */

@@ -8,6 +8,7 @@ import { createFile, planFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
 import { LogFile } from "../files/log-file.ts";
 import { isSeal, readSeal, removeSeal } from "../files/seal.ts";
+import { isStartMark, readStartMark, StartMark } from "../files/start-mark.ts";
 import { StateFile } from "../files/state-file.ts";
 import { isBackup, isUnfinished } from "../format/file-header.ts";
 import { laterHardState, sameHardState } from "../format/hard-state.ts";
@@ -25,6 +26,7 @@ export interface RecoveredLog {
   readonly isHardStateMissing: boolean;
   /** The log's file `state`, which contains a second copy of `hardState` (Raft's term, vote, and commit index). */
   readonly state: StateFile;
+  readonly startMark: StartMark;
   readonly recovery: LogRecovery;
 }
 
@@ -60,7 +62,7 @@ export async function recoverLog(context: LogContext): Promise<RecoveredLog> {
 
 /** Removes files with a temporary name, which were never used: a file gets its final name when its first records are durable. */
 function removeUnfinished({ fileSystem, directory, logger }: LogContext): void {
-  const names = fileSystem.list(directory).filter((name) => isUnfinished(name) && !isSeal(name));
+  const names = fileSystem.list(directory).filter((name) => isUnfinished(name) && !isSeal(name) && !isStartMark(name));
   for (const name of names) {
     logger.info("removing an incomplete log file", { name });
     fileSystem.remove(join(directory, name));
@@ -124,6 +126,7 @@ async function openFound(
     const itemsRebuilt = await repairLastFile(handle, contents, tail, items);
     const isHardStateMissing = !isCovered(contents.hardState, hardState);
     reconcileState(state, { hardState, isHardStateMissing }, contents.lastIndex);
+    const startMark = await StartMark.open(context, linked[0]!.baseIndex);
     const files = linked.map((file, at) => asLogFile(file, linked[at + 1]?.beginning));
     const lastFile = files.at(-1)!;
     lastFile.adopt(handle);
@@ -140,6 +143,7 @@ async function openFound(
       hardState,
       isHardStateMissing,
       state,
+      startMark,
       recovery: { entryCount, tornBytes: tail.tornBytes, itemsRebuilt, ...damage },
     };
   } catch (error) {
@@ -152,24 +156,26 @@ async function beginLog(context: LogContext, state: StateFile): Promise<Recovere
   const { hardState, repairPoint } = state.values ?? plainValues(HARD_STATE_START);
   const isUsed =
     !sameHardState(hardState, HARD_STATE_START) || repairPoint.index > 0 || readSeal(context) !== undefined;
-  if (isUsed || (state.exists && state.values === undefined)) {
+  const hasLostStart = !context.canRepair && readStartMark(context) !== undefined;
+  if (isUsed || hasLostStart || (state.exists && state.values === undefined)) {
     throw corruptAt(state.path, 0, "the log files of this state are missing");
   }
   const file = planFile(context, LOG_START, { generation: 1 });
   try {
     await createFile(context, file, { hardState: HARD_STATE_START, previousCrc: 0, syncedIndex: 0 });
     state.storeNow(plainValues(HARD_STATE_START));
+    return {
+      files: [file],
+      hardState: HARD_STATE_START,
+      isHardStateMissing: false,
+      state,
+      startMark: await StartMark.open(context, file.baseIndex),
+      recovery: { entryCount: 0, tornBytes: 0, itemsRebuilt: 0 },
+    };
   } catch (error) {
     file.close();
     throw error;
   }
-  return {
-    files: [file],
-    hardState: HARD_STATE_START,
-    isHardStateMissing: false,
-    state,
-    recovery: { entryCount: 0, tornBytes: 0, itemsRebuilt: 0 },
-  };
 }
 
 /**

@@ -75,7 +75,7 @@ export class DiskLog implements LogStore {
     this.#lastIndex = active.lastIndex;
     active.terms ??= new TermRuns();
     this.#cache = new EntryCache(this.#lastIndex + 1, context.tuning.cacheBytes);
-    const at = { active, state: found.state, syncedIndex: this.#lastIndex };
+    const at = { active, state: found.state, startMark: found.startMark, syncedIndex: this.#lastIndex };
     this.#writer = new LogWriter(context, at, {
       onDone: () => this.#cache.trim(this.#writer.pendingFrom()),
       freeDescriptors: (error) => this.#freeDescriptors(error),

@@ -4,8 +4,10 @@ import { BATCH_BYTES_MAX } from "../checks/tail.ts";
 import { type Beginning, createFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
 import type { LogFile, Space } from "../files/log-file.ts";
+import type { StartMark } from "../files/start-mark.ts";
 import type { StateFile } from "../files/state-file.ts";
 import {
+  type CompactStep,
   type CreateStep,
   HARD_STATE_RECORD_BYTES,
   type RecordsStep,
@@ -38,6 +40,7 @@ interface WriterOwner {
 export class LogWriter {
   readonly #context: LogContext;
   readonly #state: StateFile;
+  readonly #startMark: StartMark;
   readonly #owner: WriterOwner;
   readonly #durable: DurableWriter;
   #queue: Step[] = [];
@@ -59,12 +62,17 @@ export class LogWriter {
   #slab = new Uint8Array(0);
 
   /**
-   * @param at - where writing continues: the log file to append to, the log's file `state`, and the index of the last entry,
-   * which must be durable.
+   * @param at - where writing continues: the log file to append to, the log's file `state`, its start mark, and the index of the
+   * last entry, which must be durable.
    */
-  constructor(context: LogContext, at: { active: LogFile; state: StateFile; syncedIndex: number }, owner: WriterOwner) {
+  constructor(
+    context: LogContext,
+    at: { active: LogFile; state: StateFile; startMark: StartMark; syncedIndex: number },
+    owner: WriterOwner,
+  ) {
     this.#context = context;
     this.#state = at.state;
+    this.#startMark = at.startMark;
     this.#active = at.active;
     this.#syncedIndex = at.syncedIndex;
     this.#owner = owner;
@@ -201,12 +209,17 @@ export class LogWriter {
       case "truncate":
         return this.#truncate(step);
       case "compact":
-        return this.#remove(step.removed);
+        return this.#compact(step);
       case "markRepaired":
         return this.#markRepaired();
       case "reset":
         return this.#reset(step);
     }
+  }
+
+  async #compact({ file, removed }: CompactStep): Promise<void> {
+    await this.#startMark.moveTo(file.baseIndex);
+    await this.#remove(removed);
   }
 
   /** Clears the damage mark in both slots of the state file, so that the mark cannot come back if one slot is lost. */
@@ -219,6 +232,7 @@ export class LogWriter {
     await this.#lowerCommit(lastIndex);
     await this.#createFile(file, { hardState, previousCrc: 0, syncedIndex: lastIndex });
     this.#activate(file);
+    await this.#startMark.moveTo(file.baseIndex);
     // Skip an old file that had the same name, because the new file has already replaced it.
     await this.#remove(removed.filter((old) => old.path !== file.path));
   }

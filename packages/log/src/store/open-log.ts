@@ -30,6 +30,7 @@ export interface LogOptions extends Partial<LogTuning> {
   /**
    * Set this if you can get lost entries back, as a replica does from its leader. A damaged log is then truncated before the damage
    * and opened, and `repairPoint()` says up to which index you must append the entries again. By default, such a log is refused.
+   * A log whose first files are missing opens too, so compare `firstIndex()` with the first entry that you need.
    */
   readonly canRepair?: boolean;
   /** Default: the local disk. */

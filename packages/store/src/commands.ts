@@ -10,6 +10,7 @@ import { type Fields, optional, struct, union } from "./codec/composite.ts";
 import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
 import { KEY_COMMANDS } from "./keys/commands.ts";
 import { LEASE_COMMANDS } from "./leases/commands.ts";
+import { assertNoLostField } from "./lost-fields.ts";
 import { MACHINE_COMMANDS } from "./machines/commands.ts";
 import { OWNER_COMMANDS } from "./owners/commands.ts";
 import { SERVICE_COMMANDS } from "./services/commands.ts";
@@ -86,7 +87,7 @@ const GIVEN_FIELDS = ["command", "requestId", "timeMs", "wallMs", "authorization
 
 /**
  * Encodes a command as the payload of a log entry. Rejects everything that {@link decodeCommand} would reject, because
- * an undecodable entry in the log would stop all nodes.
+ * an undecodable entry in the log would stop all nodes. It also rejects a field that the command does not have.
  * @throws DisterError `DISTER_ERR_INVALID` with the field, `DISTER_ERR_TOO_LARGE` above `LIMITS.entryPayloadBytesMax`.
  * @see docs/formats/command.md
  * @example
@@ -105,9 +106,18 @@ export function encodeCommand(options: GivenCommand, ...surplus: undefined[]): U
     fingerprint,
     command,
   } = options;
+  const payload = encodeStamped({ timeMs, wallMs, requestId, authorization, fingerprint, command });
+  const decoded = decodeCommand(payload);
+  assertNoLostField("command", command, decoded.command);
+  assertNoLostField("authorization", authorization, decoded.authorization);
+  return payload;
+}
+
+/** Like {@link encodeCommand}, for a command that a server has built. It saves the search for unknown fields. */
+export function encodeStamped(stamped: StampedCommand): Uint8Array {
   const out = new ByteWriter();
   out.byte(VERSION);
-  checkedEncode(out, STAMPED_COMMAND, { timeMs, wallMs, requestId, authorization, fingerprint, command });
+  checkedEncode(out, STAMPED_COMMAND, stamped);
   const payload = out.finish();
   const allowed = LIMITS.entryPayloadBytesMax;
   if (payload.length <= allowed) return payload;

@@ -6,7 +6,14 @@ export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
 export { memberIdByName } from "./backup/restored-instances.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
-export { changesAccess, commandGrowth, commandStateVersion, isPurge, restampCommand } from "./commands.ts";
+export {
+  changesAccess,
+  commandGrowth,
+  commandStateVersion,
+  encodeStamped,
+  isPurge,
+  restampCommand,
+} from "./commands.ts";
 export { HAND_OVER_VERSION } from "./owners/hand-over.ts";
 export { LAST_RESORT_END_VERSION } from "./services/commands.ts";
 export { instanceRevision, serviceRevision } from "./services/revisions.ts";

@@ -36,7 +36,7 @@ import {
 } from "@dister/types/internal/arguments";
 import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
-import { encodeCommand } from "./commands.ts";
+import { encodeStamped } from "./commands.ts";
 import { StateDigests } from "./digest.ts";
 import { listedRanges, rangeOf } from "./keys/key-range.ts";
 import type { PageQuery } from "./keys/key-view.ts";
@@ -118,7 +118,7 @@ export class StoreReader implements StateReader {
   /** @internal */
   readTxn(txn: TxnCommand): CommandOutcome {
     // The codec knows every rule for the fields of a command.
-    encodeCommand({ requestId: "read", wallMs: 0, command: txn });
+    encodeStamped({ requestId: "read", timeMs: 0, wallMs: 0, command: txn });
     if (txn.type !== "txn" || !onlyReads(txn)) throw invalidArgument("txn", txn, "a transaction that only reads");
     this.assertOpen();
     const { state } = this;

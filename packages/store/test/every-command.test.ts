@@ -241,3 +241,15 @@ test.each<[field: string, command: Command]>([
 ])("the error for an invalid %s names this field", (field, command) => {
   expect(() => encodeCommand(stamp(command))).toThrow(`invalid ${field}: got`);
 });
+
+test.each<[place: string, name: string, command: object]>([
+  ["command", "ttl", { type: "txn", compare: [], then: [], else: [], ttl: 1_000 }],
+  ["command.lease", "keepKeys", { type: "leaseAdd", lease: { ttlMs: 1_000, keepKeys: true } }],
+  [
+    "command.then[0]",
+    "leas",
+    { type: "txn", compare: [], then: [{ type: "put", key: "k", value: "v", leas: 1 }], else: [] },
+  ],
+])("a misspelled field of %s is refused with its name", (place, name, command) => {
+  expect(() => encodeCommand({ command: command as Command })).toThrow(`invalid ${place}: got the field "${name}"`);
+});

@@ -19,6 +19,7 @@ const TRUSTING = [
   "changesAccess",
   "commandGrowth",
   "commandStateVersion",
+  "encodeStamped",
   "instanceRevision",
   "isPurge",
   "memberIdByName",

@@ -1,7 +1,7 @@
 import { type OpenRequest, RequestNumbers, storedRequestId } from "@dister/model/access";
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
-import { decodeCommand, encodeCommand } from "@dister/store";
-import { commandGrowth, commandStateVersion, restampCommand } from "@dister/store/internal";
+import { decodeCommand } from "@dister/store";
+import { commandGrowth, commandStateVersion, encodeStamped, restampCommand } from "@dister/store/internal";
 import {
   type Clock,
   type Command,
@@ -233,7 +233,7 @@ export class Gateway {
       try {
         this.#assertPossible(write);
         const { requestId, authorization, fingerprint, command } = write;
-        addTo(batches, write, encodeCommand({ requestId, timeMs, wallMs, authorization, fingerprint, command }));
+        addTo(batches, write, encodeStamped({ requestId, timeMs, wallMs, authorization, fingerprint, command }));
       } catch (error) {
         this.#retry([write], error);
       }

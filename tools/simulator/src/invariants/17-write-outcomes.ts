@@ -1,4 +1,5 @@
-import { decodeCommand, encodeCommand } from "@dister/store";
+import { decodeCommand } from "@dister/store";
+import { encodeStamped } from "@dister/store/internal";
 import {
   type Command,
   type CommandOutcome,
@@ -74,5 +75,5 @@ export function hasEffect(entry: LogEntry, outcome: CommandOutcome | undefined):
 }
 
 function identify(command: Command): string {
-  return Buffer.from(encodeCommand({ requestId: "r", timeMs: 0, wallMs: 0, command })).toString("latin1");
+  return Buffer.from(encodeStamped({ requestId: "r", timeMs: 0, wallMs: 0, command })).toString("latin1");
 }

@@ -16,8 +16,9 @@ import {
 import { type Core, closeCore, createCore } from "./connection/core.ts";
 import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./connection/lease.ts";
 import type { Platform } from "./connection/platform.ts";
-import { type ClientOptions, checkedName, invalid } from "./connection/settings.ts";
+import { type ClientOptions, checkedName, surplusArgument } from "./connection/settings.ts";
 import { ReplyError } from "./connection/transport.ts";
+import { refusingSurplus } from "./last-argument.ts";
 import { type Namespace, namespaceMethods } from "./namespace.ts";
 import {
   type Balancer,
@@ -199,8 +200,7 @@ export interface Client extends Namespace, AsyncDisposable {
  * ```
  */
 export function connect(options: ClientOptions = {}, ...surplus: undefined[]): Client {
-  if (surplus.some((argument) => argument !== undefined))
-    throw invalid("argument after the options", typeof surplus[0], "none. Put all options into one object");
+  if (surplus.some((argument) => argument !== undefined)) throw surplusArgument(typeof surplus[0]);
   const core = createCore(options, platformOf(options));
   const tables = new ServiceTables(core);
   const forApplications: Pick<Client, ApplicationMethod> = {
@@ -210,8 +210,58 @@ export function connect(options: ClientOptions = {}, ...surplus: undefined[]): C
     httpAgent: (agent, options) => balanceAgent(core, tables, agent, options),
     balancer: (name, options) => openBalancer(core, tables, name, options),
   };
-  return Object.assign(apiClient(core), forApplications);
+  return Object.assign(apiClient(core), refusingSurplus(forApplications, PARAMETERS.application));
 }
+
+/** The number of parameters of each method with options, except for the methods of a namespace. */
+const PARAMETERS = {
+  application: { register: 3, createFetch: 1, httpAgent: 2, balancer: 2 },
+  client: {
+    watch: 2,
+    watchState: 2,
+    subscribers: 2,
+    ownAddress: 1,
+    lease: 1,
+    leases: 1,
+    audit: 1,
+    balance: 2,
+    balanceMany: 3,
+    explainBalance: 2,
+    health: 1,
+    status: 1,
+    snapshot: 1,
+    transferLeadership: 2,
+    finishUpgrade: 1,
+  },
+  services: {
+    list: 1,
+    listReadable: 1,
+    get: 2,
+    register: 2,
+    replace: 2,
+    removeInstances: 2,
+    setMode: 2,
+    checks: 2,
+    report: 2,
+    remove: 2,
+  },
+  nodes: {
+    list: 1,
+    machines: 1,
+    machinePage: 1,
+    clientPage: 1,
+    drain: 2,
+    resume: 2,
+    leave: 1,
+    add: 2,
+    remove: 2,
+    invite: 1,
+    rotateAuthority: 1,
+  },
+  tokens: { bootstrap: 1, forServer: 1, create: 2, list: 1, self: 1, revoke: 2 },
+  roles: { list: 1, set: 2, remove: 2 },
+  owners: { list: 1, remove: 2 },
+} as const;
 
 /** The methods with which an application registers itself, and calls other services. */
 type ApplicationMethod = "register" | "fetch" | "createFetch" | "httpAgent" | "balancer";
@@ -234,7 +284,7 @@ function apiClient(core: Core): ApiClient {
     return closing;
   };
   return {
-    ...clientMethods(core),
+    ...refusingSurplus(clientMethods(core), PARAMETERS.client),
     get state() {
       return core.caller.state;
     },
@@ -245,12 +295,14 @@ function apiClient(core: Core): ApiClient {
 
 function clientMethods(core: Core): Omit<ApiClient, "state" | "close" | typeof Symbol.asyncDispose> {
   const { caller } = core;
-  const services = servicesClient(caller);
+  const { tokens, roles, owners } = accessClients(caller);
   return {
     ...namespaceMethods(core, ""),
-    services,
-    nodes: nodesClient(caller),
-    ...accessClients(caller),
+    services: refusingSurplus(servicesClient(caller), PARAMETERS.services),
+    nodes: refusingSurplus(nodesClient(caller), PARAMETERS.nodes),
+    tokens: refusingSurplus(tokens, PARAMETERS.tokens),
+    roles: refusingSurplus(roles, PARAMETERS.roles),
+    owners: refusingSurplus(owners, PARAMETERS.owners),
     onStateChange: (listener) => caller.stateListeners.add(listener),
     watch: (watched, options) => watch(core, watched, options),
     watchState: (watched, options) => watchState(core, watched, options),

@@ -17,6 +17,7 @@ import {
 import { type Lock, type LockOptions, lock, type ReleaseLockOptions, releaseLock } from "./coordination/lock.ts";
 import { absolutePrefix, Kv, type KvClient } from "./kv/kv.ts";
 import { runTransaction, type Transaction, type TransactionResult } from "./kv/txn.ts";
+import { refusingSurplus } from "./last-argument.ts";
 import { type WatchOptions, watch } from "./watches/watch.ts";
 import type { WatchEvent, WatchedName } from "./watches/watch-events.ts";
 
@@ -98,12 +99,42 @@ export interface Namespace {
   namespace(prefix: string): Namespace;
 }
 
+/** The number of parameters of each method with options. */
+const PARAMETERS = {
+  kv: {
+    get: 2,
+    getBytes: 2,
+    getJson: 2,
+    record: 2,
+    history: 2,
+    list: 2,
+    page: 2,
+    set: 3,
+    setJson: 3,
+    increment: 3,
+    delete: 2,
+    purge: 2,
+  },
+  namespace: {
+    txn: 2,
+    lock: 2,
+    withLock: 3,
+    campaign: 3,
+    once: 3,
+    holder: 2,
+    releaseLock: 2,
+    locks: 1,
+    config: 3,
+    watch: 2,
+  },
+} as const;
+
 /** Creates the methods of a namespace. The client itself is the namespace with an empty prefix. */
 export function namespaceMethods(core: Core, namespace: string): Namespace {
   const { caller } = core;
   const absolute = (name: string, field?: string): string => namespace + checkedName(name, field);
-  return {
-    kv: new Kv(caller, namespace),
+  const methods: Namespace = {
+    kv: refusingSurplus(new Kv(caller, namespace), PARAMETERS.kv),
     txn: (transaction, options) => runTransaction({ caller, namespace }, transaction, options),
     lock: async (name, options) => Object.assign(await lock(core, absolute(name), options), { name }),
     withLock: async (name, work, options) => withLock(core, absolute(name), work, options),
@@ -123,4 +154,5 @@ export function namespaceMethods(core: Core, namespace: string): Namespace {
     watch: (watched, options) => watch(core, watched, options, namespace),
     namespace: (prefix) => namespaceMethods(core, absolutePrefix(prefix, namespace)),
   };
+  return refusingSurplus(methods, PARAMETERS.namespace);
 }

@@ -96,3 +96,29 @@ test("kv.set with pairs refuses options in the place that they have after a sing
   const set = new Map(methodsOf(client)).get("kv.set")!;
   await expect(set({ k: "v" }, undefined, { lease: 7 })).rejects.toThrow("a third argument");
 });
+
+test.each(methodsOf(client).filter(([name]) => ARGUMENTS[name]))(
+  "%s refuses an argument after its options, and sends nothing",
+  async (name, method) => {
+    const call = async (...last: unknown[]): Promise<unknown> => {
+      const result = method(...ARGUMENTS[name]!, ...last) as Partial<AsyncGenerator>;
+      return await (result.next?.() ?? result);
+    };
+    await expect(call({}, { timeoutMs: 1 })).rejects.toThrow("invalid argument after the options");
+    await expect(call(undefined, undefined, 5_000)).rejects.toThrow("invalid argument after the options");
+    await expect(call({ cas: 0 }, undefined)).rejects.toThrow("unknown option cas");
+    expect(fetch).not.toHaveBeenCalled();
+  },
+);
+
+test("the methods of a namespace reject an argument after their options", async () => {
+  const methods = new Map(methodsOf(client.namespace("shop/")));
+  await expect(methods.get("kv.set")!("k", "v", {}, { ttlMs: 1 })).rejects.toThrow("argument after the options");
+  await expect(methods.get("lock")!("l", {}, { waitMs: 1 })).rejects.toThrow("argument after the options");
+});
+
+test("a method can be the callback of map, which also passes an index and the array", async () => {
+  expect([{ retries: 0 }, { retries: 1 }].map(client.createFetch)).toHaveLength(2);
+  expect(["a/", "b/"].map(client.namespace)).toHaveLength(2);
+  await Promise.all([connect({ urls: "http://dister.invalid" })].flatMap(({ close }) => ["SIGTERM"].map(close)));
+});

@@ -224,11 +224,19 @@ export function assertOptions<Options extends object, const Names extends readon
   names: OptionNames<Options, Names>,
   field = "options",
 ): void {
+  if (options === SURPLUS) throw surplusArgument();
   if (typeof options !== "object" || options === null)
     throw invalid(field, typeof options, `an object with the fields ${names.join(", ")}`);
   for (const name in options) {
     if (!names.includes(name)) throw unknownOption(name, names);
   }
+}
+
+/** Takes the place of the options in a call that has an argument after them. {@link assertOptions} refuses it. */
+export const SURPLUS: object = Object.freeze({});
+
+export function surplusArgument(got = "a further argument"): DisterError {
+  return invalid("argument after the options", got, "none. Put all options into one object");
 }
 
 /**

@@ -1,8 +1,11 @@
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer, get } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
-import type { Value } from "@dister/client";
+import type { Operation, Value } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
@@ -132,11 +135,34 @@ describe("kv import of a directory", () => {
     }
   });
 
-  test.each(["../outside", "a/.dister-value", "a//b", ".git/config"])("has no export with the key %s", async (name) => {
-    await client.kv.set(`shop/${name}`, "");
-    expect(await kv("export", join(root, "new/"), "--prefix", "shop/")).toBe(2);
-    expect(["new", "outside"].filter((file) => existsSync(join(root, file)))).toEqual([]);
+  test("restores the flags of its export", async () => {
+    const flags = async () => (await client.kv.page("shop/")).items.map(({ key, flags }) => [key, flags]);
+    await client.kv.set({ "shop/a": "1", "shop/a/b": "2", "shop/__proto__": "3" }, { flags: "18446744073709551615" });
+    const before = await flags();
+    expect(await kv("export", join(root, "new/"), "--prefix", "shop/")).toBe(0);
+    await client.txn({ then: [{ op: "deletePrefix", prefix: "shop/" }] });
+    expect(await prune(join(root, "new/"))).toBe(0);
+    expect(await flags()).toEqual(before);
   });
+
+  test.each([
+    ['{"renamed":"7"}', "has flags for renamed, but no file has that key"],
+    ['{"same":7}', "flags of same"],
+    ["[]", "a JSON object"],
+    ["{", "a JSON object"],
+  ])("refuses the flags %s", async (flags, text) => {
+    expect(await prune(directoryWith({ same: "2", env: "", ".dister-flags": flags }))).toBe(2);
+    expect([io.err, await stored()]).toEqual([expect.stringContaining(text), KEYS]);
+  });
+
+  test.each(["../outside", "a/.dister-value", ".dister-flags", "a//b", ".git/config"])(
+    "has no export with the key %s",
+    async (name) => {
+      await client.kv.set(`shop/${name}`, "");
+      expect(await kv("export", join(root, "new/"), "--prefix", "shop/")).toBe(2);
+      expect(["new", "outside"].filter((file) => existsSync(join(root, file)))).toEqual([]);
+    },
+  );
 });
 
 describe("kv edit", () => {
@@ -251,4 +277,29 @@ describe.each([
     await run(["kv", ...words(), ...flags], output);
     expect((output.out + output.err).includes("hunter")).toBe(shows);
   });
+});
+
+test("kv export of several pages shows one moment, although keys change meanwhile", async () => {
+  const keys = Array.from({ length: 3_500 }, (_, at) => `m/${String(at).padStart(4, "0")}`);
+  await client.kv.set(keys.map((key) => [key, "old"] as const));
+  const then: Operation[] = [
+    { op: "put", key: "m/0000", value: "new" },
+    { op: "put", key: "m/3499", value: "new" },
+    { op: "put", key: "m/added", value: "new" },
+    { op: "delete", key: "m/3400" },
+  ];
+  // The proxy changes the keys before it asks for a later page.
+  await using proxy = createServer(async (incoming, response) => {
+    if (incoming.url!.includes("after=")) await client.txn({ then });
+    const forwarded = get(url + incoming.url, (reply) =>
+      reply.pipe(response.writeHead(reply.statusCode!, reply.headers)),
+    );
+    forwarded.on("error", () => response.destroy());
+    response.on("close", () => forwarded.destroy());
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  io.env["DISTER_URL"] = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  expect(await kv("export", "--prefix", "m/")).toBe(0);
+  expect(io.out).toBe(keys.map((key) => `{"key":"${key}","value":"old"}\n`).join(""));
+  expect(await client.kv.get("m/3499")).toBe("new");
 });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -103,8 +103,22 @@ describe("kv get", () => {
     expect(await dister("kv", "get", "a", "--raw", "--json")).toBe(2);
   });
 
-  test("prints bytes as base64, with a note", async () => {
+  test.each([[["kv", "get"]], [["getkv"]]])(
+    "%j writes the bytes of a binary value into a file or a pipe",
+    async (argv) => {
+      api.on("GET /api/v1/keys/a", record);
+      const written: (string | Uint8Array)[] = [];
+      Object.assign(io, { stdout: { write: (chunk: string | Uint8Array) => written.push(chunk) } });
+      expect(await dister(...argv, "a")).toBe(0);
+      expect([written, io.err]).toEqual([[Uint8Array.of(0xff, 0, 10)], ""]);
+      expect(await dister(...argv, "a", "--json")).toBe(0);
+      expect(JSON.parse(String(written[1]))).toMatchObject({ data: "/wAK", encoding: "base64" });
+    },
+  );
+
+  test("prints bytes as base64 at a terminal, with a note", async () => {
     api.on("GET /api/v1/keys/a", record);
+    Object.assign(io.stdout, { isTTY: true });
     expect(await dister("kv", "get", "a")).toBe(0);
     expect([io.out, io.err]).toEqual(["/wAK\n", "binary value, printed as base64; kv get --raw prints its bytes\n"]);
   });
@@ -184,6 +198,30 @@ describe("kv export", () => {
     expect(await dister("kv", "export", file, "--prefix", "x")).toBe(0);
     expect(readFileSync(file, "utf8")).toBe(lines);
     expect(await dister("kv", "export", file, "--prefix", "x")).toBe(2);
+  });
+
+  describe("of several pages", () => {
+    const state = (cluster: string) => ({ events: [], logId: 1, next: "a", cluster });
+    beforeEach(() => {
+      api.on("GET /api/v1/keys?prefix=x", { items: [], next: "a" }).onList("GET /api/v1/keys", []);
+      api.answers.set("GET /api/v1/watch/changes", "silence");
+    });
+
+    test("fails and leaves no file if a later page cannot show the moment of the first", async () => {
+      api.on("GET /api/v1/watch/state", state("00000000000000C1"));
+      api.onRequest = () => {
+        const hasReadState = api.requests.some(({ url }) => url.startsWith("/api/v1/watch/state"));
+        if (hasReadState) api.on("GET /api/v1/watch/state", state("00000000000000C2"));
+      };
+      expect(await dister("kv", "export", join(directory, "keys"), "--prefix", "x")).toBe(8);
+      expect([io.err, readdirSync(directory)]).toEqual([expect.stringContaining("Repeat the export"), []]);
+    });
+
+    test("fails after --timeout if the node stops answering", async () => {
+      api.answers.set("GET /api/v1/watch/state", "silence");
+      expect(await dister("kv", "export", join(directory, "keys"), "--prefix", "x", "--timeout", "2s")).not.toBe(0);
+      expect([io.err, readdirSync(directory)]).toEqual([expect.stringContaining("took longer than"), []]);
+    });
   });
 });
 

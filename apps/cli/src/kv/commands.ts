@@ -244,10 +244,10 @@ function addTransfer(kv: Command, session: Session): void {
     .addHelpText("after", examples("dister kv export keys.jsonl", "dister kv export --prefix app/ | gzip > app.gz"))
     .action((file: string, options: { prefix?: string; force?: boolean }) => {
       if (file.endsWith("/") || file.endsWith(sep))
-        return session.read(({ client }) => exportToDirectory(client, file, options));
-      if (file !== "-") return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
+        return session.read((connection) => exportToDirectory(connection, file, options));
+      if (file !== "-") return session.read((connection) => exportToFile(connection, { file, ...options }, session.io));
       assertNoJson(session, "kv export without a file");
-      return session.run(({ client }) => printExport(client, options, session.io));
+      return session.run((connection) => printExport(connection, options, session.io));
     });
   kv.command("import")
     .description(

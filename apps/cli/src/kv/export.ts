@@ -1,14 +1,15 @@
 import { mkdir, rm } from "node:fs/promises";
-import type { Client, KvRecord } from "@dister/client";
+import type { KvRecord } from "@dister/client";
 import { exportLine, isExported, isReservedKey } from "@dister/model/keys";
 import { countText } from "@dister/model/text";
 import { NewFile } from "../files/new-file.ts";
+import type { Connection } from "../session/connection.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { assertDirectoryPrefix, fileError, KeyDirectoryWriter } from "./key-directory.ts";
-import { pagesOf } from "./kv.ts";
+import { pagesOfOneMoment } from "./one-moment.ts";
 import { encoded } from "./value.ts";
 
 export interface ExportOptions {
@@ -17,11 +18,11 @@ export interface ExportOptions {
 
 /** Prints keys as JSON lines. */
 export async function printExport(
-  client: Client,
+  connection: Connection,
   { prefix = "" }: ExportOptions,
   { stdout, stderr, outputLost }: Pick<Io, "stdout" | "stderr" | "outputLost">,
 ): Promise<ExitCode> {
-  const exported = new ExportedKeys(client, prefix);
+  const exported = new ExportedKeys(connection, prefix);
   for await (const page of exported.pages()) {
     if (outputLost?.aborted) break;
     stdout.write(linesText(page));
@@ -36,13 +37,13 @@ export async function printExport(
  * @throws DisterError `DISTER_ERR_INVALID` for an existing file, `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
  */
 export async function exportToFile(
-  client: Client,
+  connection: Connection,
   { file, force = false, prefix = "" }: ExportOptions & { readonly file: string; readonly force?: boolean },
   io: Pick<Io, "stderr">,
 ): Promise<Reply> {
   const target = await NewFile.create(file, { force });
   const progress = new Progress(io);
-  const exported = new ExportedKeys(client, prefix);
+  const exported = new ExportedKeys(connection, prefix);
   try {
     for await (const page of exported.pages()) {
       await target.write(Buffer.from(linesText(page)));
@@ -62,15 +63,20 @@ export async function exportToFile(
  * Writes keys to a new directory, a file for each.
  * @throws DisterError `DISTER_ERR_INVALID` for an existing directory, and for keys that cannot be files.
  */
-export async function exportToDirectory(client: Client, file: string, { prefix = "" }: ExportOptions): Promise<Reply> {
+export async function exportToDirectory(
+  connection: Connection,
+  file: string,
+  { prefix = "" }: ExportOptions,
+): Promise<Reply> {
   if (prefix !== "") assertDirectoryPrefix(prefix);
   await mkdir(file, { mode: 0o700 }).catch(fileError(file));
   const writer = new KeyDirectoryWriter(file);
-  const exported = new ExportedKeys(client, prefix);
+  const exported = new ExportedKeys(connection, prefix);
   try {
     for await (const page of exported.pages()) {
-      for (const { key, value } of page) await writer.write(key.slice(prefix.length), value);
+      for (const { key, value, flags } of page) await writer.write(key.slice(prefix.length), value, flags);
     }
+    await writer.finish();
   } catch (error) {
     // Remove the incomplete directory, because importing it with `--prune` would delete the keys that it lacks.
     await rm(file, { recursive: true });
@@ -83,18 +89,18 @@ export async function exportToDirectory(client: Client, file: string, { prefix =
  * Reads the keys of an export page by page. It counts the exported keys, and the keys that are omitted because they have a lease.
  */
 class ExportedKeys {
-  readonly #client: Client;
+  readonly #connection: Connection;
   readonly #prefix: string;
   keys = 0;
   omitted = 0;
 
-  constructor(client: Client, prefix: string) {
-    this.#client = client;
+  constructor(connection: Connection, prefix: string) {
+    this.#connection = connection;
     this.#prefix = prefix;
   }
 
   async *pages(): AsyncGenerator<readonly KvRecord[]> {
-    for await (const page of pagesOf(this.#client, this.#prefix)) {
+    for await (const page of pagesOfOneMoment(this.#connection, this.#prefix)) {
       const records = page.filter(({ key }) => !isReservedKey(key));
       const permanent = records.filter(isExported);
       this.keys += permanent.length;

@@ -1,15 +1,18 @@
 // Reads and writes a directory in which each file holds the value of one key.
 
+import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, realpath, stat, unlink, writeFile } from "node:fs/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
+import { FLAGS_FILE, flagsText, parseFlags } from "./flags-file.ts";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
 
 /** In the directory `a`, the file with the value of the key `a`. */
 const OWN_FILE = ".dister-value";
 /** In the directory `a`, the file with the value of the key `a/`. */
 const SLASH_FILE = ".dister-slash";
+const FLAGS_BYTES_MAX = 256 * 1024 * 1024;
 
 /** Throws unless the prefix ends with a slash. Without it, `shop` would also include the keys of `shopping/`. */
 export function assertDirectoryPrefix(prefix: string): void {
@@ -23,17 +26,30 @@ export function assertDirectoryPrefix(prefix: string): void {
 export async function* readDirectory(directory: string, prefix: string): AsyncGenerator<ImportedKey> {
   const { KeySchema, parseOrThrow } = await import("@dister/types/internal/schemas");
   const root = await realpath(directory);
+  const flagsPath = join(directory, FLAGS_FILE);
+  const flagsJson = existsSync(flagsPath)
+    ? await fileValue(root, flagsPath, FLAGS_BYTES_MAX).catch(fileError(flagsPath))
+    : "{}";
+  const flags = await parseFlags(flagsPath, flagsJson);
   async function* keysIn(path: string, start: string): AsyncGenerator<ImportedKey> {
     for (const entry of await readdir(path, { withFileTypes: true }).catch(fileError(path))) {
-      if (isOfGit(entry.name)) continue;
       const child = join(path, entry.name);
+      if (isOfGit(entry.name) || child === flagsPath) continue;
       const key = keyOfFile(start, entry.name, prefix);
       if (entry.isDirectory()) yield* keysIn(child, `${key}/`);
       else
         yield { key: parseOrThrow(KeySchema, key, "key"), value: await fileValue(root, child).catch(fileError(child)) };
     }
   }
-  yield* keysIn(directory, prefix);
+  for await (const item of keysIn(directory, prefix)) {
+    const name = item.key.slice(prefix.length);
+    yield flags.has(name) ? { ...item, flags: flags.get(name)! } : item;
+    flags.delete(name);
+  }
+  const [unused] = flags.keys();
+  if (unused === undefined) return;
+  const message = `${flagsPath} has flags for ${unused}, but no file has that key. Rename or remove that entry`;
+  throw invalidInput("file", flagsPath, "flags of the keys in its directory", message);
 }
 
 /** Writes keys to new files in a directory, from which {@link readDirectory} reads the same keys. */
@@ -42,6 +58,7 @@ export class KeyDirectoryWriter {
   /** The names that are plain files so far. */
   readonly #files = new Set<string>();
   readonly #directories = new Set<string>();
+  readonly #flags = new Map<string, string>();
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -51,7 +68,7 @@ export class KeyDirectoryWriter {
    * @param name - the key without the prefix. Keys must be written in ascending order.
    * @throws DisterError `DISTER_ERR_INVALID` for a name that no file can have.
    */
-  async write(name: string, value: Value): Promise<void> {
+  async write(name: string, value: Value, flags?: string): Promise<void> {
     const directories = name.split("/");
     const file = directories.pop()!;
     if (!(file === "" ? directories : [...directories, file]).every(isFileName)) {
@@ -63,6 +80,13 @@ export class KeyDirectoryWriter {
       await this.#makeDirectory(directories.slice(0, at + 1).join("/")).catch(fileError(path));
     await writeFile(path, value, { flag: "wx" }).catch(fileError(path));
     this.#files.add(name);
+    if (flags !== undefined) this.#flags.set(name, flags);
+  }
+
+  /** Writes the flags of the keys, if any key has flags. Call it after the last key. */
+  async finish(): Promise<void> {
+    const path = join(this.#directory, FLAGS_FILE);
+    if (this.#flags.size > 0) await writeFile(path, flagsText(this.#flags), { flag: "wx" }).catch(fileError(path));
   }
 
   /**
@@ -84,7 +108,7 @@ export class KeyDirectoryWriter {
 function isFileName(part: string): boolean {
   // Windows would store `a:b` as a hidden stream of the file `a`, and most of its programs drop a final dot or space.
   if (process.platform === "win32" && /[\\:*?"<>|]|[. ]$/.test(part)) return false;
-  return !["", ".", "..", OWN_FILE, SLASH_FILE].includes(part) && !isOfGit(part);
+  return !["", ".", "..", OWN_FILE, SLASH_FILE, FLAGS_FILE].includes(part) && !isOfGit(part);
 }
 
 /** Returns the key of the file `name` in the directory that holds the keys which begin with `start`. */
@@ -102,14 +126,14 @@ export function fileError(path: string): (error: NodeJS.ErrnoException) => never
   };
 }
 
-async function fileValue(root: string, path: string): Promise<Value> {
+async function fileValue(root: string, path: string, bytesMax: number = LIMITS.valueBytesMax): Promise<Value> {
   // Refuse links that lead out of the directory. Otherwise, a link in a pull request could import a secret file of this machine.
   const target = relative(root, await realpath(path));
   const isOutside = isAbsolute(target) || target.split(sep).some((part) => part === ".." || isOfGit(part));
   const stats = await stat(path);
   if (isOutside || !stats.isFile())
     throw invalidInput("file", path, "a regular file, or a link to one in the same directory");
-  if (stats.size > LIMITS.valueBytesMax) throw invalidInput("file", path, `at most ${LIMITS.valueBytesMax} bytes`);
+  if (stats.size > bytesMax) throw invalidInput("file", path, `at most ${bytesMax} bytes`);
   return textOrBytes(await readFile(path));
 }
 

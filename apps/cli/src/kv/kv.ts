@@ -15,13 +15,12 @@ const SHOWN_CHARACTERS = 100;
 
 type Pair = { readonly key: string; readonly value: Value };
 
-const AS_BASE64 = "binary value, printed as base64; kv get --raw prints its bytes";
-
 export async function getValue(client: Client, key: string): Promise<Reply> {
   const { value: record, metadata } = await withMetadata((onMetadata) => client.kv.record(key, { onMetadata }));
-  const { value, encoding } = encoded(found(record, key));
+  const stored = found(record, key).value;
+  const { value, encoding } = encoded({ value: stored });
   const reply = withMetadataText({ data: value, text: value }, { ...metadata, ...(encoding && { encoding }) });
-  return encoding === undefined ? reply : { ...reply, note: AS_BASE64 };
+  return typeof stored === "string" ? reply : { ...reply, bytes: stored };
 }
 
 /** The value with its version, indexes, and lease. */

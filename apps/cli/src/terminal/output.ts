@@ -12,6 +12,8 @@ export interface Reply {
   readonly data: unknown;
   /** The result as text for people, without a final newline. */
   readonly text: string;
+  /** A binary value, which a file or a pipe gets in place of the text. The text is then the value in base64. */
+  readonly bytes?: Uint8Array;
   /** True if the text has states of members or instances, which a terminal shows in color. */
   readonly hasStates?: boolean;
   /** True if the text has its colors already, and the control characters of values are escaped in it. */
@@ -47,6 +49,8 @@ export function withMetadataText(reply: Reply, metadata: ReplyMetadata): Reply {
   return { ...reply, metadata, ...(note === undefined ? {} : { note }) };
 }
 
+const AS_BASE64 = "binary value, printed as base64; kv get --raw prints its bytes";
+
 /** Prints a result: with `json`, exactly one document in one line. */
 export function showReply(io: Io, json: boolean, reply: Reply): void {
   const document = {
@@ -59,8 +63,10 @@ export function showReply(io: Io, json: boolean, reply: Reply): void {
   // The text can contain a stored value. Only a pipe or a file gets that value as it is.
   const plain = io.stdout.isTTY && !reply.isColored ? reply.text.replace(/[^\t\n]+/g, printable) : reply.text;
   const text = reply.hasStates ? colored(plain, io.stdout, io.env) : plain;
-  io.stdout.write(json ? `${printable(JSON.stringify(document))}\n` : `${text}\n`);
-  if (!json && reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
+  if (json) return void io.stdout.write(`${printable(JSON.stringify(document))}\n`);
+  io.stdout.write(io.stdout.isTTY ? `${text}\n` : (reply.bytes ?? `${text}\n`));
+  if (io.stdout.isTTY && reply.bytes !== undefined) io.stderr.write(`${AS_BASE64}\n`);
+  if (reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
 }
 
 /** Prints a warning on standard error. */

@@ -188,6 +188,24 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     expect(await client.kv.get(reportOf(vm1Lease))).toBe("{}");
   });
 
+  test("a prefix does not allow writing the public key of an application, but its whole name does", async () => {
+    const key = "shop/@public-key";
+    const program = await pair.caller("program", ["kv:read shop/", "kv:write shop/"], transport);
+    await expectRefused(program, [
+      ["POST /api/v1/batch/set-keys", { [key]: "x" }],
+      ["POST /api/v1/batch/set-keys", { "shop/new/@public-key": "x" }],
+      ["POST /api/v1/batch/delete-keys", [key]],
+      [`POST /api/v1/counters/${key}`, {}],
+      txn({ op: "put", key, value: "x" }),
+      [`PUT /v1/kv/${key}`, "x"],
+      consulTxn({ Verb: "set", Key: key, Value: "eA==" }),
+      ["POST /kv", { [key]: "x" }],
+    ]);
+    await program.client.kv.set("shop/@public-key2", "1");
+    const keeper = await pair.caller("keeper", ["kv:write shop/", `kv:write ${key}`], transport);
+    await keeper.client.kv.set(key, "1");
+  });
+
   test("the token of a pipeline changes no instance, report, or turn", async () => {
     const pipeline = await pair.caller("pipeline", ["deploy shop"], transport);
     const lease = await newLease(pipeline);

@@ -12,4 +12,12 @@ export {
   variableProblem,
 } from "./environment.ts";
 export { changedNameLines, hiddenLines, isEnvironment } from "./hidden-values.ts";
-export { isSealed, parseSealed, publicKeyKey, type SealedValue, sealedText, unsealedNames } from "./sealed-value.ts";
+export {
+  isPublicKeyKey,
+  isSealed,
+  parseSealed,
+  publicKeyKey,
+  type SealedValue,
+  sealedText,
+  unsealedNames,
+} from "./sealed-value.ts";

@@ -40,3 +40,8 @@ export function unsealedNames(before: Variables, after: Variables): string[] {
 export function publicKeyKey(service: string): string {
   return `${service}/@public-key`;
 }
+
+/** Whether a key stores the public keys of a service. */
+export function isPublicKeyKey(key: string): boolean {
+  return key.endsWith(publicKeyKey(""));
+}

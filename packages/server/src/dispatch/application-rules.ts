@@ -9,6 +9,8 @@ export interface ApplicationRules {
   impliedRules(rules: readonly Rule[]): readonly Rule[];
   /** Returns the whole names for which a caller's rules grant a right, those of its ordinary rules too. */
   grantedNames(rules: readonly Rule[], right: Right): readonly string[];
+  /** Whether writing a key needs a rule with its whole name, or a rule for all keys. */
+  isProtectedKey(key: string): boolean;
   /** Returns undefined if the caller has no such rights. A caller that has them can also create leases. */
   confinedRights(caller: RuleHolder): ConfinedRights | undefined;
 }

@@ -31,6 +31,9 @@ export class Policy {
   readonly #prefixes = new Map<Right, readonly string[]>();
   /** For each right, the whole names for which it is granted. */
   readonly #names = new Map<Right, readonly string[]>();
+  readonly #applicationRules: ApplicationRules | undefined;
+  /** The keys that rules for `kv:write` name in full, even if a prefix covers them too. */
+  readonly #namedWrites: readonly string[];
   /** If the token belongs to a node, the name of that node. */
   readonly #node: string | undefined;
 
@@ -49,6 +52,8 @@ export class Policy {
       rules = rulesOf({ ...token, rules: [] }, access).filter((rule) => !NOT_FOR_NODES.has(rule.split(" ", 1)[0]!));
       this.rules = [...writtenRules(token), ...rules];
     }
+    this.#applicationRules = applicationRules;
+    this.#namedWrites = namesOf(rules, "kv:write");
     const implied = applicationRules?.impliedRules(rules) ?? [];
     for (const right of RIGHTS) {
       this.#prefixes.set(right, prefixesOf([...rules, ...implied], right));
@@ -133,6 +138,10 @@ export class Policy {
 
   /** @param isPrefix - true if the right is needed for all names that begin with `name`. */
   #has(right: Right, name = "", isPrefix = false): boolean {
+    if (right === "kv:write" && !isPrefix && this.#applicationRules?.isProtectedKey(name))
+      return (
+        this.#namedWrites.includes(name) || this.prefixes(right).some((prefix) => prefix === "" || prefix === name)
+      );
     if (this.prefixes(right).some((prefix) => name.startsWith(prefix))) return true;
     return !isPrefix && this.names(right).includes(name);
   }

@@ -116,7 +116,7 @@ const checkMemberOptions = accepts.fields<MemberNodeOptions>({
     accepts.methods("applied", "apply", "checkpoint", "services", "onChange"),
   ),
   ...SHARED_OPTIONS,
-  applicationRules: optional(accepts.methods("impliedRules", "grantedNames", "confinedRights")),
+  applicationRules: optional(accepts.methods("impliedRules", "grantedNames", "isProtectedKey", "confinedRights")),
   serviceMetrics: optional(accepts.arrayOf(accepts.methods("samples"))),
   minNode: optional(accepts.integer(1)),
   isInvited: flag,

@@ -1,7 +1,7 @@
 // The strategy `recreate` with real processes, which keep their data in a file and write it back when they stop.
 
 import { once } from "node:events";
-import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hasProc, until } from "@dister/testing/internal";
 import { test } from "vitest";
@@ -92,6 +92,29 @@ test.concurrent("a worker follows its link at a restart, even after Ctrl-C, and 
   expect([await restart.ended, restart.out]).toEqual([11, expect.stringContaining("#3 is stored")]);
   await settled("linked", 1, "#3");
   expect(lines()).toEqual(["code 1 reads schema 1", "code 1 reads schema 1", "code 2 reads schema 1"]);
+});
+
+test.concurrent("a link that is pointed back after a failed start runs no old code, also after a reboot", async ({
+  expect,
+}) => {
+  const { path, run } = application("pointed", `${MIGRATE} process.exit(1);`);
+  const pointAt = (release: string): void => {
+    symlinkSync(release, path("next"));
+    renameSync(path("next"), path("live"));
+  };
+  await store("pointed", "NAME=a", { strategy: "recreate", cwd: path("live") });
+  const first = run();
+  await settled("pointed", 1, "#1");
+  pointAt("v2");
+  expect(await dister(["restart", "pointed", ...SOAK]).ended).toBe(EXIT.rolloutFailed);
+  pointAt("v1");
+  const startCount = first.lines().length;
+  await until(() => first.lines().length > startCount + 1 || first.lines().at(-1)!.startsWith("code 1"));
+  first.child.kill();
+  await once(first.child, "exit");
+  const second = run();
+  await until(() => second.lines().length > 0);
+  expect([...first.lines(), ...second.lines()]).not.toContain("code 1 reads schema 2");
 });
 
 test.concurrent("an instance that has joined after its link moved fails a rollback, until the link is back", async ({

@@ -14,6 +14,7 @@ import {
   VERSION,
   type Version,
 } from "../records/version.ts";
+import { LINK_PIN, type LinkPin } from "./link-pin.ts";
 
 /** What one `dister run` saves, so that it can start and roll back without the cluster. */
 export interface LocalState {
@@ -23,6 +24,7 @@ export interface LocalState {
   readonly isPaused?: true | undefined;
   /** True during that pause, as long as the release command is not known to have ended. */
   readonly isMigrating?: true | undefined;
+  readonly linkPin?: LinkPin | undefined;
   readonly counts: Counts;
   /** The last few versions that have worked here, newest first. */
   readonly worked: readonly WorkedVersion[];
@@ -62,6 +64,7 @@ export const LOCAL_STATE = object<LocalState>({
   head: optional(HEAD),
   isPaused: optional(oneOf(true)),
   isMigrating: optional(oneOf(true)),
+  linkPin: optional(LINK_PIN),
   counts: COUNTS,
   worked: list(object<WorkedVersion>({ version: VERSION, cwd: text, directory: optional(text) }), WORKED_MAX),
   attempt: optional(object({ runId: text, number: integer() })),
@@ -110,7 +113,8 @@ export function afterFollowing(localState: LocalState, now: DeployState): LocalS
   const rolledBack = hasMovedOn ? undefined : localState.rolledBack;
   const status = now.jobRecord?.status;
   const isMigrating = (isPaused && (status === "running" || (now.isHeld && status === "pending"))) || undefined;
-  return { head, isPaused: isPaused || undefined, isMigrating, counts, worked, attempt, rolledBack };
+  const { linkPin } = localState;
+  return { head, isPaused: isPaused || undefined, isMigrating, linkPin, counts, worked, attempt, rolledBack };
 }
 
 /** Returns the local state after a version has proved to work. */

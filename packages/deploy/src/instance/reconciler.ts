@@ -3,7 +3,7 @@
 import type { Client, KvRecord } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
 import { backoffMs } from "@dister/model/scheduling";
-import type { DesiredState, Judging, ProcessSpec } from "@dister/supervisor";
+import type { DesiredState, Judging, Launcher, ProcessSpec } from "@dister/supervisor";
 import type { Clock, Rng, Timer } from "@dister/types";
 import { sleep } from "@dister/types/internal/timers";
 import { NO_ANALYSIS } from "../judge/analysis.ts";
@@ -22,6 +22,7 @@ import type { Trial } from "../records/rollout.ts";
 import { isSameSource, NO_VERSION, scaledCount, type Version, versionText } from "../records/version.ts";
 import { isOutage } from "../rollout/operation.ts";
 import { bakeJudging, failedJudging, trialJudging } from "./judging.ts";
+import { needsPin, pinned } from "./link-pin.ts";
 import { afterFollowing, afterOrder, afterWorking, type LocalState, relationTo } from "./local-state.ts";
 import { type Protocol, protocolOf, type Role, specOf } from "./process-spec.ts";
 import { DONE, type StateKeeper } from "./state-keeper.ts";
@@ -32,6 +33,11 @@ export interface ClusterParts {
   readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
   readonly log: (line: string) => void;
+}
+
+export interface ReconcilerParts extends ClusterParts {
+  /** Follows the links in a working directory. Default: there are none. */
+  readonly links?: Pick<Launcher, "resolveDirectory">;
 }
 
 export interface ReconcilerOptions extends Role {
@@ -67,7 +73,7 @@ const REFUSED_RETRY_MS = 30_000;
  * and the release command has succeeded. The pause is saved, so it outlasts a reboot.
  */
 export class Reconciler {
-  readonly #parts: ClusterParts;
+  readonly #parts: ReconcilerParts;
   readonly #keeper: StateKeeper;
   readonly #options: ReconcilerOptions;
   /** The versions that were proposed, by their `runId`, as long as the supervisor may still name them. */
@@ -85,7 +91,7 @@ export class Reconciler {
   /** Present while the bake has been written recently. Without a judge, old processes and cookies must not stay for ever. */
   #bakeTimer: Timer | undefined;
 
-  constructor(parts: ClusterParts, keeper: StateKeeper, options: ReconcilerOptions) {
+  constructor(parts: ReconcilerParts, keeper: StateKeeper, options: ReconcilerOptions) {
     const { head, worked } = keeper.localState;
     const { runId, result = DONE } = keeper.state.outcome ?? {};
     this.#failedBefore = result === DONE ? undefined : runId;
@@ -165,7 +171,8 @@ export class Reconciler {
   runnable(version: Version): ProcessSpec | undefined {
     const isKnown =
       !this.#isFresh && this.followed !== undefined && version.runId !== this.#keeper.localState.rolledBack;
-    const spec = isKnown && !this.#mayOldCodeRun ? specOf(version, this.#options) : undefined;
+    const { linkPin } = this.#keeper.localState;
+    const spec = isKnown && !this.#mayOldCodeRun ? pinned(specOf(version, this.#options), linkPin) : undefined;
     return spec?.problem === undefined && spec?.program.command.length ? spec : undefined;
   }
 
@@ -246,7 +253,8 @@ export class Reconciler {
 
   /** Keeps the object with the variables, because a launcher remembers by it which sealed values it has opened. */
   #specFor(version: Version): ProcessSpec {
-    const fresh = specOf(version, this.#options, this.#keeper.localState.worked);
+    const { worked, linkPin } = this.#keeper.localState;
+    const fresh = pinned(specOf(version, this.#options, worked), linkPin);
     const spec = { ...fresh, variables: (this.#specs.get(version.runId)?.spec ?? fresh).variables };
     this.#specs.set(version.runId, { version, spec });
     return spec;
@@ -320,12 +328,28 @@ export class Reconciler {
     if (this.#isFresh && isFirst) void this.#awaitAgreement();
     const { localState } = this.#keeper;
     if (!this.#isFresh && relationTo(localState, now) === "follow") {
-      const next = afterFollowing(localState, now);
+      const next = this.#withLinkPin(afterFollowing(localState, now));
       const isPauseOver = this.#stoppedAt === now.headIndex && !now.isHeld;
       this.#remember(isPauseOver ? { ...next, isPaused: undefined, isMigrating: undefined } : next);
     }
     if (this.#mayOldCodeRun && !this.#isAwaitingStop) void this.#awaitStop();
     this.#options.onChange();
+  }
+
+  /** Pins the directory of a new generation. The pin is saved together with the pause, so before any new code runs. */
+  #withLinkPin(localState: LocalState): LocalState {
+    const { links } = this.#parts;
+    const { head, isPaused, worked, linkPin } = localState;
+    if (links === undefined || head === undefined || !isPaused) return localState;
+    const spec = pinned(specOf(head.current, this.#options, worked), linkPin);
+    if (!needsPin(spec)) return localState;
+    try {
+      const directory = links.resolveDirectory(spec);
+      return { ...localState, linkPin: { generation: spec.generation ?? 0, cwd: spec.program.cwd, directory } };
+    } catch {
+      // No code can run without a directory, and the start of a process reports the reason.
+      return localState;
+    }
   }
 
   get #mayOldCodeRun(): boolean {

@@ -19,7 +19,7 @@ import { BakeJudge, type Notice } from "./bake-judge.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { notify } from "./notify.ts";
 import { effectiveSettings, lacksRelease, type Protocol, protocolOf, specOf } from "./process-spec.ts";
-import { type ClusterParts, Reconciler, type ReconcilerOptions } from "./reconciler.ts";
+import { Reconciler, type ReconcilerOptions, type ReconcilerParts } from "./reconciler.ts";
 import { type OwnMachine, Registrar, type RegistrarOptions, type RegistrarParts } from "./registrar.ts";
 import { ReleaseRunner } from "./release-runner.ts";
 import { type InstanceSnapshot, Reporter, type ReporterParts } from "./reporter.ts";
@@ -37,7 +37,7 @@ import { type RunState, runningVersion, type StateKeeper } from "./state-keeper.
 import { TrafficReporter } from "./traffic-reporter.ts";
 
 /** The dependencies of an instance. The errors of the client's background work should go to the same log. */
-export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "onPass"> {
+export interface InstanceComponents extends ReconcilerParts, Pick<SupervisorComponents, "launcher" | "onPass"> {
   /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: (Traffic & Counting<SavedTable>) | undefined;
   readonly keeper: StateKeeper;

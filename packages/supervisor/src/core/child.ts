@@ -186,7 +186,7 @@ export class Child implements ProcessView {
     const { number, version } = this;
     const { spec } = version;
     try {
-      version.directory ??= launcher.resolveDirectory(spec);
+      version.directory ??= spec.directory ?? launcher.resolveDirectory(spec);
       this.process = await launcher.start({ number, spec, directory: version.directory });
       const { port } = this.process;
       log(`${this.name} starts with ${spec.label}${port === undefined ? "" : ` at port ${port}`}`);

@@ -97,7 +97,7 @@ export interface ProcessSpec {
   readonly variables: Variables;
   /** Gives a fetched release a directory of its own, `RELEASE-FETCHID`. Without it, the directory has the name of the release. */
   readonly fetchId?: string | undefined;
-  /** The working directory in which this version has run before, with links resolved. */
+  /** The working directory in which this version has run before, or must run, with links resolved. */
   readonly directory?: string | undefined;
   /** The version undoes a harmful one. Once one of its processes has passed, the supervisor never returns to another version. */
   readonly isRollback?: boolean | undefined;

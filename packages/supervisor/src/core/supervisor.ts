@@ -262,8 +262,8 @@ export class Supervisor {
     this.#slots.noteIncident(child, incident, { nowMs: clock.nowMs(), wallMs: clock.wallMs() });
     if (!endsProcess(incident, child.role)) return;
     child.retire();
-    // If the version has never worked, resolve its directory again at the next start, because someone may repair it by moving a
-    // symbolic link.
+    // If the version has never worked and its spec names no directory, resolve the directory again at the next start, because someone
+    // may repair the version by moving a symbolic link.
     const { version } = child;
     const isInUse = this.#processes.some((other) => other.version === version && !other.isRetired);
     if (!version.hasPassed && !isInUse) version.directory = undefined;

@@ -208,6 +208,11 @@ export class SystemLauncher implements Launcher {
     return realpathSync(path);
   }
 
+  /** Returns the directory that a version had, unless it is gone. */
+  #existingDirectory(spec: ProcessSpec, known: string | undefined): string {
+    return known !== undefined && isDirectory(known) ? known : this.resolveDirectory(spec);
+  }
+
   async start(launch: Launch): Promise<RunningProcess> {
     const { spec } = launch;
     const layout = this.#layoutWithData(spec);
@@ -223,7 +228,7 @@ export class SystemLauncher implements Launcher {
     const { program, variables } = spec;
     const { command, stopSignal, stopTimeoutMs: graceMs } = program;
     const inherited = this.#options.env;
-    const cwd = isDirectory(directory) ? directory : this.resolveDirectory(spec);
+    const cwd = this.#existingDirectory(spec, directory);
     if (cwd !== directory) this.#note(`${directory} no longer exists, so processes start in ${cwd}`);
     const problem = pathProblem(cwd, { isShared: true });
     if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
@@ -266,7 +271,7 @@ export class SystemLauncher implements Launcher {
     let output: CapturedOutput | undefined;
     let hasHint = false;
     const execute = async (): Promise<string | undefined> => {
-      const cwd = this.resolveDirectory(spec);
+      const cwd = this.#existingDirectory(spec, spec.directory);
       const releaseDirectory = releaseLayout(spec, this.#options)?.release;
       const env = { ...this.#options.env, PWD: cwd, ...(await this.#open(spec.variables)), ...variables };
       const options = { env, cwd, stdin: "ignore", output: "capture", graceMs: TASK_GRACE_MS } as const;

@@ -149,6 +149,7 @@ async function runInstance(
       launcher: first.launcher,
       releases: launcher,
       orphans: launcher,
+      links: launcher,
       traffic: proxy,
       machine: address,
     },

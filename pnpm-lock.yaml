@@ -476,6 +476,9 @@ importers:
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       tsup:
         specifier: 'catalog:'
         version: 9.0.0(@microsoft/api-extractor@7.61.3(@types/node@26.6.13))(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.36)(yaml@2.9.1)
@@ -618,6 +621,9 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+      jsonc-parser:
+        specifier: 'catalog:'
+        version: 3.3.1
     devDependencies:
       '@dister/build':
         specifier: workspace:*

@@ -33,11 +33,12 @@ export class Consul {
   readonly #directory = new TestDirectory();
   readonly #agents: Child[] = [];
 
-  static async start(): Promise<Consul> {
+  /** @param agentFlags - further flags for the client agent. */
+  static async start(agentFlags: readonly string[] = []): Promise<Consul> {
     const [http, dns, ...others] = (await reservePorts(6)) as [number, number, ...number[]];
     const consul = new Consul({ http, dns });
     try {
-      await consul.#start(others);
+      await consul.#start(others, agentFlags);
       return consul;
     } catch (error) {
       await consul.stop();
@@ -57,13 +58,17 @@ export class Consul {
     return this.#directory.remove();
   }
 
-  async #start([rpc, serverGossip, agentGossip, serverHttp]: readonly number[]): Promise<void> {
+  async #start(
+    [rpc, serverGossip, agentGossip, serverHttp]: readonly number[],
+    agentFlags: readonly string[],
+  ): Promise<void> {
     this.#run(SERVER, `http = ${serverHttp}, dns = -1, server = ${rpc}, serf_lan = ${serverGossip}`, ["-dev"]);
     await this.#untilAlive(`http://${HOST}:${serverHttp}`, 1);
     this.#run(AGENT, `http = ${this.ports.http}, dns = ${this.ports.dns}, serf_lan = ${agentGossip}`, [
       `-data-dir=${join(this.#directory.path, AGENT)}`,
       `-retry-join=${HOST}:${serverGossip}`,
       "-retry-interval=1s",
+      ...agentFlags,
     ]);
     await this.#untilAlive(this.url, 2);
     await this.#completeNodes();

@@ -49,10 +49,10 @@ test.each(["client", "monitor"] as const)(
       "a.json": { service: { name: "web", id: "a", check: SCRIPT } },
       "b.json": { name: "web", instances: [{ id: "b", checks: [] }] },
       "bank.json": { service: { name: "bank" } },
-      "old.hcl": "",
+      "old.yaml": "",
     });
     await untilStates("a@web1 passing", "b@web1 passing");
-    await untilLogged(/"file":"old.hcl".*"file":"bank.json","reason":"permission denied/s);
+    await untilLogged(/"file":"old.yaml".*"file":"bank.json","reason":"permission denied/s);
 
     const proof = join(directory, "proof");
     const [{ agent } = {}] = await instances();
@@ -77,6 +77,19 @@ test.each(["client", "monitor"] as const)(
     await untilStates("api critical", "c@web1 passing");
   },
 );
+
+test("the instances of a file with a typing error stay, and a problem names the file", async () => {
+  const { write, call, daemon, untilStates } = await start("client", {
+    "a.json": { service: { name: "web", id: "a" } },
+  });
+  await untilStates("a@web1 passing");
+  write("a.json", { servcie: { name: "web", id: "a" } });
+  write("b.json", { service: { name: "web", id: "b" } });
+  daemon().process.kill("SIGHUP");
+  const status = async () => JSON.stringify((await call("GET", "/api/v1/cluster/status")).data);
+  await expect.poll(status).toMatch(/The service file a\.json is not in effect[^)]*servcie/);
+  await untilStates("a@web1 passing", "b@web1 passing");
+});
 
 test("an agent registers its service files again after a restore", async () => {
   const cluster = await DaemonCluster.start(1);

@@ -240,7 +240,7 @@ test("`?passing` omits an instance of the library while a check of its machine f
 test("a service file is translated, with a list of what is not", () => {
   const checks = [{ http: "http://localhost:80/health", interval: "1m30s" }];
   const file = {
-    service: { name: "web", port: 80, token: "secret", connect: { sidecar_service: {} }, checks },
+    service: { name: "web", port: 80, token: "secret", checks },
     check: { name: "alive", service_id: "web", ttl: "5s" },
     datacenter: "dc2",
   };
@@ -253,7 +253,7 @@ test("a service file is translated, with a list of what is not", () => {
       ],
     },
   ]);
-  expect(omitted).toEqual(["datacenter", "service.token", "service.connect"]);
+  expect(omitted).toEqual(["datacenter", "service.token"]);
   expect(
     servicesOfFile({ ...file, service: { ...file.service, address: "a.invalid" } }).services[0]!.instances[0]!.checks,
   ).toEqual(services[0]!.instances[0]!.checks);
@@ -264,6 +264,7 @@ const TTL = { ttl: "5s" };
 test.each([
   [{ name: "web", checks: [TTL, { udp: "localhost:53", interval: "1s" }] }, "checks.1.udp is not supported"],
   [{ name: "web", checks: [TTL, { http: "http://localhost/" }] }, "checks.1.Interval"],
+  [{ service: { name: "web", connect: { sidecar_service: {} } } }, "service.connect is not supported"],
   [{ name: "web", chek: TTL }, "chek is not supported"],
   [{ service: { name: "web" }, check: { name: "disk", ...TTL } }, "belongs to no service"],
 ])("the service file %j is refused, instead of losing a check", (file, error) => {

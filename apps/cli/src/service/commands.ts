@@ -165,14 +165,16 @@ function readCheck(text: string): readonly CheckDefinition[] {
 function addRegistration(service: Command, session: Session, applications: Applications): void {
   service
     .command("import")
-    .description("Register the services of a Consul file; print their definition and what could not be imported")
+    .description(
+      "Register the services of a Consul file in JSON or HCL; print their definition and what could not be imported",
+    )
     .addArgument(filled("<file>"))
     .option(
       "--address <host>",
       "Address of the machine of the file: for services without one, and for checks of localhost",
     )
     .option("--dry-run", "Only print the definition")
-    .addHelpText("after", examples("dister service import /etc/consul.d/web.json --address web1.example.com"))
+    .addHelpText("after", examples("dister service import /etc/consul.d/web.hcl --address web1.example.com"))
     .action((file: string, options: ImportOptions) =>
       session.write((connection) => importConsulServices(connection, { file, ...options }, session.io)),
     );

@@ -1,10 +1,9 @@
 import { redactInstance } from "@dister/model/services";
-import { DisterError } from "@dister/types";
 import type { Connection } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { asDefinitions, servicesIn } from "./services.ts";
+import { asDefinitions, serviceFileAt } from "./services.ts";
 
 export interface ImportOptions {
   readonly address?: string;
@@ -17,19 +16,8 @@ export async function importConsulServices(
   { file, address, dryRun }: ImportOptions & { readonly file: string },
   { stderr }: Pick<Io, "stderr">,
 ): Promise<Reply> {
-  if (file.endsWith(".hcl")) {
-    throw new DisterError(
-      "DISTER_ERR_INVALID",
-      {
-        field: "file",
-        got: "HCL",
-        allowed: "JSON, for example the output of hcl2json",
-      },
-      { message: "dister cannot read HCL. Convert the file to JSON first, for example with hcl2json" },
-    );
-  }
-  const { servicesOfFile } = await import("@dister/consul");
-  const { services, omitted } = servicesOfFile(await servicesIn(file), address);
+  const { parseServiceFile, servicesOfFile } = await import("@dister/consul");
+  const { services, omitted } = servicesOfFile(parseServiceFile(await serviceFileAt(file), file), address);
   for (const line of omitted) stderr.write(`not imported: ${printable(line)}\n`);
   if (!dryRun) await client.services.register(asDefinitions(services), write);
   return indented(services.map((service) => ({ ...service, instances: service.instances.map(redactInstance) })));

@@ -8,13 +8,13 @@ import {
   type WriteOptions,
 } from "@dister/client";
 import { withoutField } from "@dister/client/internal";
+import { parseJsonFile } from "@dister/model/json";
 import { fromOriginal, originalService } from "@dister/model/original-names";
+import { commandLine, decodeText, fileError } from "@dister/model/text";
 import { DisterError } from "@dister/types";
-import { assertNoRepeatedKey } from "../kv/value.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";
-import { readJson } from "../terminal/json-text.ts";
 import { done, indented, type Reply, removed, withMetadataText } from "../terminal/output.ts";
 
 /** All services as the legacy command `services` prints them. */
@@ -86,27 +86,23 @@ export async function removeServices(client: Client, names: readonly string[], o
  * Reads a service or a list of services from a file.
  * @throws DisterError `DISTER_ERR_INVALID` for a missing path, an unreadable file, and invalid JSON.
  */
-export async function servicesIn(path: string | undefined): Promise<ServiceDefinition | readonly ServiceDefinition[]> {
-  if (path === undefined || path === "") {
-    throw usageError("please specify the service config file path");
-  }
-  if (path === "-") throw usageError("services cannot be read from -. Give the path of a file");
-  let text: string;
-  try {
-    text = await readFile(path, "utf8");
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT")
-      throw new CommandError("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
-    throw unusable(path, message);
-  }
-  const read = readJson(text.replace(/^\uFEFF/, ""));
-  if ("error" in read) throw unusable(path, `invalid JSON: ${read.error}`);
-  assertNoRepeatedKey(path, text, { isLoose: true });
-  const services = read.value;
+export async function servicesIn(path = ""): Promise<ServiceDefinition | readonly ServiceDefinition[]> {
+  if (path.endsWith(".hcl"))
+    throw usageError(`HCL is a format of Consul. Use "${commandLine("service import", path)}"`);
+  const services = parseJsonFile(decodeText(await serviceFileAt(path), path), path, { isLoose: true });
   if (typeof services !== "object" || services === null)
-    throw unusable(path, "expected a service or a list of services");
+    throw fileError(path, "expected a service or a list of services");
   return asDefinitions(services);
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` for a missing path, and for an unreadable file. */
+export async function serviceFileAt(path: string): Promise<Uint8Array> {
+  if (path === "") throw usageError("please specify the service config file path");
+  if (path === "-") throw usageError("services cannot be read from -. Give the path of a file");
+  return readFile(path).catch(({ code, message }: NodeJS.ErrnoException) => {
+    if (code !== "ENOENT") throw fileError(path, message);
+    throw new CommandError("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
+  });
 }
 
 /**
@@ -115,8 +111,4 @@ export async function servicesIn(path: string | undefined): Promise<ServiceDefin
  */
 export function asDefinitions(services: object): ServiceDefinition | readonly ServiceDefinition[] {
   return services as ServiceDefinition | readonly ServiceDefinition[];
-}
-
-function unusable(path: string, reason: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", {}, { message: `cannot use ${path}: ${reason}` });
 }

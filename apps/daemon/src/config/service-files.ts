@@ -1,50 +1,40 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { repeatedKey, repeatedKeyText } from "@dister/model/json";
 import type { ServiceFiles } from "@dister/server/internal";
-import { parseJsonc } from "./config.ts";
 
-/** Matches the names of files that were probably meant to define services. */
-const OTHER_FORMAT = /\.(hcl|ya?ml|toml|json[c5]?)$/i;
+const SERVICE_FILE = /\.(?:json|hcl)$/;
+/** Matches the names of files that were probably meant to define services. Windows hides the ending `.txt`. */
+const MEANT_AS_SERVICE_FILE = /\.(?:ya?ml|toml|json[c5]|(?:json|hcl)(?:\.txt)?)$/i;
 
 /**
- * Reads the `*.json` files of `Agent.directory`. If no directory is set, the result is empty, so that the agent removes the instances
- * of a directory that was set earlier.
+ * Reads the `*.json` and `*.hcl` files of `Agent.directory`. If no directory is set, the result is empty, so that the agent removes the
+ * instances of a directory that was set earlier.
  * @throws Error if the directory cannot be listed.
  */
 export async function readServiceFiles(directory: string): Promise<ServiceFiles> {
   if (directory === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
+  const { instancesOfDirectory, parseServiceFile } = await import("@dister/consul");
   const files = new Map<string, unknown>();
   const unreadable = new Map<string, string>();
   // Skip hidden files, because editors keep their working copies in them.
-  for (const file of (await readdir(directory)).filter((name) => !name.startsWith(".")).sort()) {
-    if (!file.endsWith(".json")) {
-      const format = OTHER_FORMAT.exec(file)?.[1]?.toUpperCase();
-      const reason = format?.startsWith("JSON")
-        ? "its name must end with .json"
-        : `${format} is not read: convert it to JSON`;
-      if (format !== undefined) unreadable.set(file, reason);
-      continue;
-    }
+  const names = (await readdir(directory)).filter((name) => !name.startsWith(".") && MEANT_AS_SERVICE_FILE.test(name));
+  for (const file of names.sort()) {
     try {
-      files.set(file, await jsonAt(join(directory, file)));
+      if (!SERVICE_FILE.test(file))
+        throw new Error("a service file is JSON or HCL, and its name ends with .json or .hcl");
+      files.set(file, parseServiceFile(await regularFile(join(directory, file)), file));
     } catch (error) {
       unreadable.set(file, (error as Error).message);
     }
   }
-  const { instancesOfDirectory } = await import("@dister/consul");
   return (node) => {
     const content = instancesOfDirectory(files, node);
     return { ...content, errors: new Map([...unreadable, ...content.errors]) };
   };
 }
 
-async function jsonAt(path: string): Promise<unknown> {
-  // Refuse anything but a regular file, because reading a pipe would never end.
+/** Refuses anything but a regular file, because reading a pipe would never end. */
+async function regularFile(path: string): Promise<Uint8Array> {
   if (!(await stat(path)).isFile()) throw new Error("not a regular file");
-  const text = (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
-  const json = parseJsonc(text, (got) => new Error(`invalid JSON: ${got}`));
-  const repeated = repeatedKey(text, { isLoose: true });
-  if (repeated !== undefined) throw new Error(repeatedKeyText(repeated));
-  return json;
+  return readFile(path);
 }

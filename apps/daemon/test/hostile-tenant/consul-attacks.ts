@@ -30,6 +30,10 @@ export const CONSUL_ATTACKS = {
     },
   },
   // It takes an outage.
+  hclBytesMax: new TestedElsewhere(
+    "packages/consul/src/base/hcl.test.ts",
+    "a text of the largest size is read, and a larger one is refused",
+  ),
   agentKeptBytesMax: new TestedElsewhere(
     "packages/consul/test/outage.test.ts",
     "a token that has filled its half is refused, and displaces nothing",

@@ -18,18 +18,25 @@ export function parseJson(text: string): unknown {
   }
 }
 
+/** Consul reads a configuration file by other rules than the body of a request. */
+export type Dialect = "request" | "file";
+
 /** Reads a JSON object as Consul does: field names ignore case and `_`, and null counts as the zero value. */
 export class Fields {
   /** The path of this object in the input, for error messages. */
   readonly path: string;
+  readonly dialect: Dialect;
   readonly #values = new Map<string, { name: string; value: unknown; isRead: boolean }>();
-  readonly #children: Fields[] = [];
+  readonly #children = new Map<string, readonly Fields[]>();
   readonly #emptyLists = new Set<string>();
 
-  constructor(object: unknown, path = "") {
+  constructor(object: unknown, path = "", dialect: Dialect = "request") {
     this.path = path;
+    this.dialect = dialect;
     if (typeof (object ?? {}) !== "object" || Array.isArray(object)) throw invalid(path || "body", object, "an object");
     for (const [name, value] of Object.entries(object ?? {})) {
+      if (dialect === "file" && this.#values.has(normalized(name)))
+        throw new ConsulError(400, `${this.pathOf(name)} is set twice, in two spellings. Remove one`);
       if (!isZero(value)) this.#values.set(normalized(name), { name, value, isRead: false });
       else if (Array.isArray(value)) this.#emptyLists.add(normalized(name));
     }
@@ -83,27 +90,41 @@ export class Fields {
 
   /** Reads a field that is a map with arbitrary keys, such as `Meta`, and returns its entries. */
   entries(name: string): [string, unknown][] {
-    const value = this.value(name) ?? {};
-    if (typeof value === "object" && !Array.isArray(value)) return Object.entries(value as object);
-    throw this.invalid(name, "an object");
+    const given = this.value(name) ?? {};
+    // A block of HCL is a list of objects, also in the JSON that is made from it.
+    const blocks = this.dialect === "file" && Array.isArray(given) ? given : [given];
+    if (!blocks.every(isObject)) throw this.invalid(name, "an object");
+    const entries = blocks.flatMap((block) => Object.entries(block));
+    if (blocks.length > 1 && new Map(entries).size < entries.length) throw this.invalid(name, "each name once");
+    return entries;
+  }
+
+  /** Reads a field that maps arbitrary keys to objects, such as `TaggedAddresses`. */
+  namedObjects(name: string): [string, Fields][] {
+    return this.entries(name).map(([key, value]) => {
+      const isBlock = this.dialect === "file" && Array.isArray(value) && value.length === 1;
+      return [key, new Fields(isBlock ? value[0] : value, this.pathOf(name), this.dialect)];
+    });
   }
 
   /** Reads a field that is a list of objects or a single object. Empty objects are left out. */
-  objects(name: string): Fields[] {
-    const value = this.value(name);
-    const path = this.pathOf(name);
-    const all = Array.isArray(value)
-      ? value.map((one, at) => new Fields(one, `${path}.${at}`))
-      : [new Fields(value, path)];
-    const filled = all.filter((one) => one.#values.size > 0);
-    for (const one of filled) this.#children.push(one);
-    return filled;
+  objects(name: string): readonly Fields[] {
+    return this.#children.getOrInsertComputed(normalized(name), () => {
+      const value = this.value(name);
+      const path = this.pathOf(name);
+      const all = Array.isArray(value) ? value : [value];
+      // A single block of HCL is a list too, but its author has written none.
+      const isNumbered = Array.isArray(value) && (this.dialect === "request" || value.length > 1);
+      return all
+        .map((one, at) => new Fields(one, isNumbered ? `${path}.${at}` : path, this.dialect))
+        .filter((one) => one.#values.size > 0);
+    });
   }
 
   /** Returns the paths of the fields, including nested ones, that no method of this reader has been asked for so far. */
   unread(): string[] {
     const own = [...this.#values.values()].filter(({ isRead }) => !isRead).map(({ name }) => this.pathOf(name));
-    return [...own, ...this.#children.flatMap((child) => child.unread())];
+    return [...own, ...[...this.#children.values()].flat().flatMap((child) => child.unread())];
   }
 
   /** Returns the name of the first field that has a value and is not in `names`. */
@@ -120,6 +141,10 @@ export class Fields {
   invalid(name: string, allowed: string): DisterError {
     return invalid(this.pathOf(name), this.value(name), allowed);
   }
+}
+
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function normalized(name: string): string {

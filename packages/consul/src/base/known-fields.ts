@@ -35,6 +35,8 @@ const KNOWN = {
     "Proxy",
     "Connect",
   ],
+  weights: ["Passing", "Warning"],
+  address: ["Address", "Port"],
   check: [
     "ID",
     "CheckID",

@@ -46,7 +46,8 @@ const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
 /** Returns the checks in a Consul service definition, each with the id that it gets if it does not specify one. */
 export function checksIn(service: Fields): [check: Fields, defaultId: string][] {
   const id = service.text("ID") ?? service.text("Name") ?? "";
-  const checks = [...service.objects("Check"), ...service.objects("Checks")];
+  const order = service.dialect === "file" ? ["Checks", "Check"] : ["Check", "Checks"];
+  const checks = order.flatMap((name) => service.objects(name));
   if (checks.length > CHECKS_MAX) throw service.invalid("Checks", `at most ${CHECKS_MAX} checks`);
   if (id.length > LIMITS.instanceIdCharsMax)
     throw service.invalid("ID", `at most ${LIMITS.instanceIdCharsMax} characters`);

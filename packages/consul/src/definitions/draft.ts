@@ -4,7 +4,7 @@ import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
 import type { ConsulFields, FixedCheck, MachineSetCommand } from "@dister/types/internal";
 import { ConsulNodeSchema, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
-import { Fields } from "../base/fields.ts";
+import type { Fields } from "../base/fields.ts";
 import { foldedName, instanceIdOf } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
@@ -49,8 +49,8 @@ export class Draft {
     const tags = fields.texts("Tags");
     const meta = byName(fields.entries("Meta"));
     const draft = new Draft(storedName(name), { id, host, port, tags, meta, weight: passing, machine: node.name });
-    const tagged = fields.entries("TaggedAddresses").map(([tag, value]) => {
-      const address = new Fields(value, fields.pathOf("TaggedAddresses"));
+    const tagged = fields.namedObjects("TaggedAddresses").map(([tag, address]) => {
+      assertKnownFields(address, "address");
       return [tag, { host: address.text("Address") ?? "", port: address.number("Port") ?? 0 }] as const;
     });
     draft.consul = {
@@ -175,8 +175,10 @@ function meshFieldOf(fields: Fields): string | undefined {
 
 function weightsIn(fields: Fields): { passing: number; warning: number } {
   const [weights] = fields.objects("Weights");
-  const passing = weights?.number("Passing") ?? 0;
-  const warning = weights?.number("Warning") ?? 0;
+  if (weights !== undefined) assertKnownFields(weights, "weights");
+  const omitted = fields.dialect === "file" ? 1 : 0;
+  const passing = weights?.number("Passing") ?? omitted;
+  const warning = weights?.number("Warning") ?? omitted;
   // Go's client sends zeros for "not set".
   if (passing + warning === 0) return { passing: 1, warning: 1 };
   return { passing, warning };

@@ -1,4 +1,4 @@
-/** Text that people read or type: durations, sizes, command lines, and base64. */
+/** Text that people read or type: files, durations, sizes, command lines, and base64. */
 
 export { fromBase64, toBase64 } from "./base64.ts";
 export {
@@ -11,6 +11,7 @@ export {
   shownWord,
 } from "./command-line.ts";
 export { formatDuration, parseDuration, UNITS_MS } from "./duration.ts";
+export { decodeText, fileError, lineAt } from "./file-text.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { MEMBER_EVENT_TEXTS, problemText, quorumText } from "./status-texts.ts";
 export { bytesText, countText, durationText, numberText } from "./units.ts";

@@ -23,7 +23,7 @@ export const LIMITS = Object.freeze({
   httpHeadersMax: 100,
   /** Pipelined requests on one HTTP connection that wait for earlier replies. Beyond the limit, the connection is closed. */
   httpPipelinedMax: 32,
-  /** Nesting levels of a JSON body: services need 6. Beyond the limit, the error is `DISTER_ERR_BODY`. */
+  /** Nesting levels of a JSON body, or of a file in HCL: services need 6. Beyond the limit, the error is `DISTER_ERR_BODY`. */
   jsonDepthMax: 16,
   /**
    * Size of a message on a WebSocket; parsing this much takes about 2 ms. Larger requests use HTTP. Beyond the limit, the socket
@@ -167,6 +167,8 @@ export const LIMITS = Object.freeze({
   consulValueBytesMax: 512 * KIB,
   /** Size of any other body in the Consul API. Beyond the limit, the status is 413. */
   consulBodyBytesMax: 128 * KIB,
+  /** Size of a service file in HCL. A larger file is refused. */
+  hclBytesMax: MIB,
   /**
    * Size of the requests that an agent saves during an outage; one token can use half. It is small because the agent rewrites all
    * of them for each new request. Beyond the limit, the status is 500.

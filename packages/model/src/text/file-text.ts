@@ -1,0 +1,30 @@
+import { DisterError } from "@dister/types";
+
+/**
+ * Returns the text of a file that a user has written. Every such file is read here, except where its bytes are the value of a key.
+ * The text has no byte order mark, and its lines end with a line feed.
+ * @param file - its name in errors.
+ * @throws DisterError `DISTER_ERR_INVALID` unless the bytes are text in UTF-8.
+ */
+export function decodeText(bytes: Uint8Array, file: string): string {
+  const refusal = (): DisterError =>
+    fileError(file, "it is not text in UTF-8. If it is in UTF-16, Latin-1, or another encoding, save it as UTF-8");
+  // UTF-16 without a byte order mark can be valid UTF-8, but has zero bytes.
+  if (bytes.includes(0)) throw refusal();
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes).replaceAll(/\r\n?/g, "\n");
+  } catch {
+    throw refusal();
+  }
+}
+
+/** Returns the error for a file that cannot be understood. @param cause - it quotes no value, which could be a password. */
+export function fileError(file: string, cause: string): DisterError {
+  const details = { field: file, got: cause, allowed: "a valid file" };
+  return new DisterError("DISTER_ERR_INVALID", details, { message: `cannot use ${file}: ${cause}` });
+}
+
+/** Returns the number of the line with this offset, from 1. */
+export function lineAt(text: string, offset: number): number {
+  return text.slice(0, offset).split("\n").length;
+}

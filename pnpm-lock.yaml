@@ -274,9 +274,6 @@ importers:
       '@dister/wire':
         specifier: workspace:*
         version: link:../../packages/wire
-      jsonc-parser:
-        specifier: 'catalog:'
-        version: 3.3.1
       pino:
         specifier: 'catalog:'
         version: 10.4.0

@@ -2,5 +2,11 @@ import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
 export default defineConfig(
-  library("src/*/index.ts", "src/json/shape.ts", "src/original-names.ts", "src/services/consul-catalog.ts"),
+  library(
+    "src/*/index.ts",
+    "src/config-file.ts",
+    "src/json/shape.ts",
+    "src/original-names.ts",
+    "src/services/consul-catalog.ts",
+  ),
 );

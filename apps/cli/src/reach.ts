@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { localNodeKeyPath } from "@dister/model/access";
 import { DEFAULT_PORTS } from "@dister/types/internal";
-import { fileName, readProject, unitsOf } from "./deploy/index.ts";
+import { readProject, unitsOf } from "./deploy/index.ts";
+import { fileName } from "./kv/value.ts";
 import { type ClusterChoice, type ClusterSources, chooseCluster } from "./session/cluster-choice.ts";
 import { apiUrls, type Connection, connect, type GlobalOptions, LOCAL_URL, ownToken } from "./session/connection.ts";
 import type { CallDefaults, Project } from "./session/session.ts";

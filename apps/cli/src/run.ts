@@ -1,3 +1,4 @@
+import { argumentsProblem } from "@dister/model/text";
 import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
@@ -8,7 +9,7 @@ import { Reach } from "./reach.ts";
 import type { GlobalOptions } from "./session/connection.ts";
 import { DASH_ADVICE, misplacedOption, withLiteralValue } from "./session/operands.ts";
 import { EXIT } from "./terminal/exit-code.ts";
-import { describeError, type RequestContext, withoutValues } from "./terminal/failure.ts";
+import { describeError, type RequestContext, usageError, withoutValues } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
 import { type Reply, showFailure, showReply } from "./terminal/output.ts";
 import { up } from "./up/up.ts";
@@ -122,6 +123,8 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
 
   const words = withLiteralValue(program, argv);
   try {
+    const damage = argumentsProblem(argv);
+    if (damage !== undefined) throw usageError(damage);
     await program.parseAsync(words, { from: "user" });
     return exitCode;
   } catch (error) {

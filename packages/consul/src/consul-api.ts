@@ -11,7 +11,7 @@ import {
   type HttpAdapter,
 } from "@dister/types/internal";
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
-import { Fields, parseJson } from "./base/fields.ts";
+import { bodyText, Fields, parseJson } from "./base/fields.ts";
 import { decodedPath, pathOf } from "./base/ids.ts";
 import { assertDefaultScope } from "./base/known-fields.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
@@ -115,7 +115,7 @@ export class ConsulApi implements HttpAdapter {
       this.#assertSupported(query, request);
       assertPathName(route, name);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
-      const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
+      const fields = async () => new Fields(parseJson(bodyText(await body(LIMITS.consulBodyBytesMax))));
       const node = () => this.#catalog.ownNode(request.node);
       const joinAgent = async () => request.joinAgent?.();
       const call: ConsulCall = {

@@ -14,3 +14,8 @@ test.for(["[-oProxyCommand=id]", "['a@-b']", "['$(id)']", "['a b']", "[]", "", "
   "the hosts %s are refused, so that a command goes nowhere else",
   (hosts) => expect(readDestination(`service: shop\nhosts: ${hosts}`).problem).toContain("hosts must list"),
 );
+
+test.for(["host: vm1", "Hosts: vm1", "servers: [vm1]", "hosts vm1", "hosts=vm1"])(
+  "without hosts, the line %j leaves the destination in doubt",
+  (line) => expect(readDestination(`service: shop\n${line}`).isInDoubt).toBe(true),
+);

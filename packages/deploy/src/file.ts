@@ -190,6 +190,8 @@ function offsetOf(document: Document, path: readonly PropertyKey[]): number {
 function unknownText(name: string, isAtTop: boolean): string {
   const shared = Object.keys(SHARED_SETTINGS).map(writtenName);
   const ofProcess = ["command", ...Object.keys(PROCESS_SETTINGS).map(writtenName)];
+  if (isAtTop && /^hosts?$/i.test(name))
+    return `there is no setting "${name}". The machines that commands reach are in hosts`;
   if (OF_THE_MACHINE.includes(name)) return `${name} belongs to a machine. Give it to "dister run" as --${name}`;
   if (isAtTop && ofProcess.includes(name)) return `${name} belongs to a process type, below processes`;
   if (!isAtTop && shared.includes(name)) return `${name} belongs at the top of the file`;

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
+import { decodeText } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import { assertPrivatePath, isReadableByAll, onDisk } from "@dister/types/internal/files";
 
@@ -51,5 +52,8 @@ export function readPrivateKey({ path }: KeyFile): string {
   if (onDisk("read", path, () => isReadableByAll(path))) {
     throw new DisterError("DISTER_ERR_CONFIG", {}, { message: `every user can read ${path}. Run "chmod 600" on it` });
   }
-  return onDisk("read", path, () => readFileSync(path, "utf8")).trim();
+  return decodeText(
+    onDisk("read", path, () => readFileSync(path)),
+    path,
+  ).trim();
 }

@@ -13,7 +13,7 @@ export { addDailyCommands, addDeploy, addRareCommands } from "./changes/commands
 export { addEnv } from "./env/env-commands.ts";
 export { addKeypair } from "./env/keypair-commands.ts";
 export { addInspection } from "./inspect/commands.ts";
-export { fileName, readProject } from "./project/project.ts";
+export { readProject } from "./project/project.ts";
 export { addRun } from "./run/commands.ts";
 export { unitsOf } from "./units/installed-units.ts";
 

@@ -4,7 +4,8 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
-import { argumentsText } from "@dister/model/text";
+import { parseJsonFile } from "@dister/model/json";
+import { argumentsText, fileProblem } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { diskError } from "@dister/types/internal/files";
 import { repeatable } from "../session/repeatable.ts";
@@ -14,7 +15,6 @@ import { withoutCredentials } from "../terminal/credentials.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, conflictError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { readJson } from "../terminal/json-text.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { isSameValue, shownDifference } from "./difference.ts";
@@ -140,8 +140,13 @@ function showDifference(
 }
 
 function jsonProblem(value: Value): string | undefined {
-  const read = typeof value === "string" ? readJson(value) : { error: "bytes" };
-  return "error" in read ? read.error : undefined;
+  if (typeof value !== "string") return "bytes";
+  try {
+    parseJsonFile(value, "the value", { isPlain: true });
+    return undefined;
+  } catch (error) {
+    return fileProblem(error);
+  }
 }
 
 /**

@@ -117,7 +117,8 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
       );
     const first = source.get(item.key);
     if (first !== undefined) {
-      const message = `the key ${item.key} is set twice, in lines ${first.line} and ${item.line}. Remove one of them`;
+      const place = item.line === undefined ? "" : `, in lines ${first.line} and ${item.line}`;
+      const message = `the key ${item.key} is set twice${place}. Remove one of them`;
       throw invalidInput("key", item.key, "each key once", message);
     }
     source.set(item.key, item);

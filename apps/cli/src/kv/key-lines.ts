@@ -1,11 +1,12 @@
-import { isUtf8 } from "node:buffer";
+// Reads an export of keys: dister's, with one key in each line, or Consul's, which is one list.
+
 import type { Value } from "@dister/client";
-import { repeatedKey } from "@dister/model/json";
+import { parseJsonFile } from "@dister/model/json";
+import { decodeText } from "@dister/model/text";
 import { DisterError, LIMITS } from "@dister/types";
 import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Io } from "../terminal/io.ts";
-import { readJson } from "../terminal/json-text.ts";
-import { type ImportedKey, inputAt, invalidInput } from "./value.ts";
+import { fileName, type ImportedKey, inputAt, invalidInput, textOrBytes } from "./value.ts";
 
 const LINE_BYTES_MAX = LIMITS.httpBodyBytesMax;
 const NEWLINE = 10;
@@ -14,33 +15,40 @@ const FIELDS = new Set(["key", "value", "encoding", "flags"]);
 /**
  * Yields the keys of an export.
  * @param path - file, or `-` for standard input.
- * @throws DisterError `DISTER_ERR_INVALID` with the number of the line.
+ * @throws DisterError `DISTER_ERR_INVALID` with the number of the line, or of the key in a list.
  */
 export async function* readLines(path: string, stdin: Io["stdin"]): AsyncGenerator<ImportedKey> {
-  let number = 0;
-  for await (const line of linesOf(inputAt(path, stdin))) {
-    number++;
-    if (line.length > 0) yield { ...parseLine(line, number), line: number };
+  const file = fileName(path);
+  const lines = textLines(inputAt(path, stdin), file);
+  let line = 0;
+  for await (const text of lines) {
+    line++;
+    if (text.trimStart().startsWith("["))
+      yield* consulKeys([text, ...(await Array.fromAsync(lines))].join("\n"), file, line);
+    else {
+      const content = parseJsonFile(text, file, { firstLine: line, mayBeEmpty: true });
+      if (content !== undefined) yield { ...keyOf(content, `line ${line}`), line };
+    }
   }
 }
 
-function parseLine(line: Buffer, number: number): ImportedKey {
-  const where = `line ${number}`;
-  const text = line.toString("utf8");
-  const read = isUtf8(line) ? readJson(text, number) : { error: "other bytes than UTF-8" };
-  if ("error" in read) throw invalid(where, `invalid JSON (${read.error})`);
-  if (typeof read.value !== "object" || read.value === null || Array.isArray(read.value)) {
+/** In the output of `consul kv export`, every value is in base64, and the flags are a number of up to 64 bits. */
+function consulKeys(text: string, file: string, firstLine: number): ImportedKey[] {
+  const list = parseJsonFile(text, file, { firstLine, numberOf: String }) as unknown[];
+  return list.map((content, at) => keyOf(content, `entry ${at + 1}`, "base64"));
+}
+
+function keyOf(content: unknown, where: string, encoding?: "base64"): ImportedKey {
+  if (typeof content !== "object" || content === null || Array.isArray(content))
     throw invalid(where, "another JSON value");
-  }
-  const repeated = repeatedKey(text);
-  if (repeated !== undefined) throw invalid(where, `the field ${JSON.stringify(repeated.path.slice(0, 80))} twice`);
-  const fields = read.value as Readonly<Record<string, unknown>>;
+  const fields = content as Readonly<Record<string, unknown>>;
   const { key, flags = "0" } = fields;
-  const unknown = Object.keys(read.value).find((field) => !FIELDS.has(field));
+  const unknown = Object.keys(fields).find((field) => !FIELDS.has(field));
   if (unknown !== undefined) throw invalid(where, `the field ${JSON.stringify(unknown.slice(0, 80))}`);
+  const value = decodedValue({ encoding, ...fields }, where);
   return {
     key: parseOrThrow(KeySchema, key, `key (${where})`),
-    value: decodedValue(fields, where),
+    value: encoding === undefined ? value : textOrBytes(Buffer.from(value)),
     flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`),
   };
 }
@@ -60,6 +68,11 @@ export function decodedValue({ value, encoding }: Readonly<Record<string, unknow
 function invalid(field: string, got: string): DisterError {
   const allowed = '{"key":"…","value":"…"}, optionally with "encoding":"base64"';
   return invalidInput(field, got, allowed);
+}
+
+/** Decodes a line at a time, because an export can be longer than a string. */
+async function* textLines(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<string> {
+  for await (const bytes of linesOf(input)) yield* decodeText(bytes, file).replace(/\n$/, "").split("\n");
 }
 
 /** Splits at newlines only: other line separators are valid within JSON. */

@@ -1,15 +1,15 @@
-import { DisterError, isDisterError, LIMITS } from "@dister/types";
+import { parseJsonFile } from "@dister/model/json";
+import { isDisterError, LIMITS } from "@dister/types";
 import type { OperationBody } from "@dister/types/internal";
 import { parseOrThrow, TxnSchema } from "@dister/types/internal/schemas";
 import type { Connection } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, describeError, hintText } from "../terminal/failure.ts";
-import { readJson } from "../terminal/json-text.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { type ShowFlag, shownRecord } from "./hidden.ts";
 import { decodedValue } from "./key-lines.ts";
-import { assertNoRepeatedKey, readInput } from "./value.ts";
+import { fileName, readInputText } from "./value.ts";
 
 /**
  * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.
@@ -21,15 +21,9 @@ export async function runTransaction(
   session: Session,
 ): Promise<Reply> {
   const limits = { stdin: session.io.stdin, field: "transaction", bytesMax: LIMITS.httpBodyBytesMax };
-  const text = (await readInput(path, limits)).toString("utf8");
-  const read = readJson(text);
-  if ("error" in read) {
-    const got = `invalid JSON (${read.error})`;
-    throw new DisterError("DISTER_ERR_INVALID", { field: "transaction", got, allowed: "a JSON object" });
-  }
-  assertNoRepeatedKey(path, text);
-  parseOrThrow(TxnSchema, read.value, "transaction");
-  const { ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
+  const content = parseJsonFile(await readInputText(path, limits), fileName(path));
+  parseOrThrow(TxnSchema, content, "transaction");
+  const { ttlMs, ...lists } = content as OperationBody<"txn.run">;
   const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
   const writes = [...(lists.then ?? []), ...(lists.else ?? [])].filter(({ op }) => !op.startsWith("get"));
   const result = await client

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
 import type { Value } from "@dister/client";
-import { repeatedKey, repeatedKeyText } from "@dister/model/json";
+import { decodeText } from "@dister/model/text";
 import { DisterError, LIMITS } from "@dister/types";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
@@ -18,7 +18,7 @@ export interface ImportedKey {
   readonly value: Value;
   /** The flags of the key. If undefined, the stored flags are kept. */
   readonly flags?: string;
-  /** The line of an export that contains the key. */
+  /** The line that contains the key, in an export with one key in each line. */
   readonly line?: number;
 }
 
@@ -54,15 +54,14 @@ export interface InputLimits extends Pick<Io, "stdin"> {
  * Reads a file, or standard input for `-`.
  * @throws DisterError `DISTER_ERR_INVALID` for an unreadable file, and for too many bytes.
  */
-export async function readInput(path: string, { stdin, field, bytesMax }: InputLimits): Promise<Buffer> {
+async function readInput(path: string, { stdin, field, bytesMax }: InputLimits): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of inputAt(path, stdin)) {
     chunks.push(chunk);
     length += chunk.length;
-    const source = path === "-" ? "standard input" : path;
     if (length > bytesMax)
-      throw invalidInput(field, `more than ${bytesMax} bytes from ${source}`, `at most ${bytesMax} bytes`);
+      throw invalidInput(field, `more than ${bytesMax} bytes from ${fileName(path)}`, `at most ${bytesMax} bytes`);
   }
   return Buffer.concat(chunks);
 }
@@ -81,12 +80,13 @@ export async function* inputAt(path: string, stdin: Io["stdin"]): AsyncGenerator
   }
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` if a key occurs twice in an object of the valid JSON in the file at `path`. */
-export function assertNoRepeatedKey(path: string, json: string, options?: { readonly isLoose: boolean }): void {
-  const repeated = repeatedKey(json, options);
-  if (repeated === undefined) return;
-  const message = `cannot use ${path === "-" ? "standard input" : path}: ${repeatedKeyText(repeated)}`;
-  throw invalidInput("file", "a repeated key", "each key once", message);
+/** As {@link readInput}, for a file of text. @throws DisterError `DISTER_ERR_INVALID`, also for other bytes. */
+export async function readInputText(path: string, limits: InputLimits): Promise<string> {
+  return decodeText(await readInput(path, limits), fileName(path));
+}
+
+export function fileName(path: string): string {
+  return path === "-" ? "standard input" : path;
 }
 
 /** Returns `DISTER_ERR_INVALID`. */

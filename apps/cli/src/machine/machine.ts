@@ -6,16 +6,17 @@ import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { localNodeKeyPath } from "@dister/model/access";
+import { parseConfigFile } from "@dister/model/config-file";
 import { argumentsText, shownWord } from "@dister/model/text";
 import { DisterError, type Ports } from "@dister/types";
 import { DEFAULT_PORTS, FIRST_TOKEN_FILE, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
 import { assertPrivatePath, onDisk, replaceFile } from "@dister/types/internal/files";
-import { applyEdits, modify, parse } from "jsonc-parser";
-import { exists, readText } from "../files/files.ts";
+import { exists, readBytes, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import { printableLines } from "../terminal/output.ts";
 import { type ConfigChanges, portsFrom, type ServerAddress, WILDCARDS, type WrittenConfig } from "./config-changes.ts";
+import { withSetting } from "./config-text.ts";
 
 /** Options of `init` and `join`. */
 export interface MachineOptions {
@@ -71,8 +72,8 @@ export class Machine {
    */
   get config(): WrittenConfig | undefined {
     if (!exists(this.paths.config)) return undefined;
-    const config = parse(readText(this.paths.config)) as WrittenConfig | undefined;
-    if (config?.Tls?.issuers?.length) return config;
+    const config = parseConfigFile(readBytes(this.paths.config), this.paths.config) as WrittenConfig;
+    if (config.Tls?.issuers?.length) return config;
     throw setupError(`${this.paths.config} was not written by dister init or dister join; nothing was changed`);
   }
 
@@ -273,11 +274,8 @@ export class Machine {
 
   /** Changes settings of the configuration atomically, and keeps its comments. */
   async setConfig(changes: ConfigChanges): Promise<void> {
-    const formattingOptions = { insertSpaces: true, tabSize: 2 };
     let text = readText(this.paths.config);
-    for (const [key, value] of Object.entries(changes)) {
-      text = applyEdits(text, modify(text, key.split("."), value, { formattingOptions }));
-    }
+    for (const [key, value] of Object.entries(changes)) text = withSetting(text, key, value);
     // The operator may have hidden the file from other users.
     const { mode, uid, gid } = statSync(this.paths.config);
     await replaceFile(this.paths.config, text, { mode: mode & 0o777 });

@@ -10,7 +10,7 @@ import {
 import { withoutField } from "@dister/client/internal";
 import { parseJsonFile } from "@dister/model/json";
 import { fromOriginal, originalService } from "@dister/model/original-names";
-import { commandLine, decodeText, fileError } from "@dister/model/text";
+import { commandLine, decodeText, invalidFile } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
@@ -91,7 +91,7 @@ export async function servicesIn(path = ""): Promise<ServiceDefinition | readonl
     throw usageError(`HCL is a format of Consul. Use "${commandLine("service import", path)}"`);
   const services = parseJsonFile(decodeText(await serviceFileAt(path), path), path, { isLoose: true });
   if (typeof services !== "object" || services === null)
-    throw fileError(path, "expected a service or a list of services");
+    throw invalidFile(path, "expected a service or a list of services");
   return asDefinitions(services);
 }
 
@@ -100,7 +100,7 @@ export async function serviceFileAt(path: string): Promise<Uint8Array> {
   if (path === "") throw usageError("please specify the service config file path");
   if (path === "-") throw usageError("services cannot be read from -. Give the path of a file");
   return readFile(path).catch(({ code, message }: NodeJS.ErrnoException) => {
-    if (code !== "ENOENT") throw fileError(path, message);
+    if (code !== "ENOENT") throw invalidFile(path, message);
     throw new CommandError("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
   });
 }

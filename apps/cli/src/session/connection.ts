@@ -6,6 +6,7 @@ import { type Client, type ClientOptions, connect as connectClient, type WriteOp
 import { lightFetch } from "@dister/client/internal";
 import { verifiedFetch } from "@dister/client/internal/node";
 import { localNodeKeyPath } from "@dister/model/access";
+import { decodeText, fileProblem } from "@dister/model/text";
 import { isDisterError, LIMITS } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
 import { InvalidArgumentError } from "commander";
@@ -101,9 +102,9 @@ export function connect(
 export function ownToken(env: Io["env"], urls: readonly string[]): string {
   const { DISTER_TOKEN_FILE: path, DISTER_TOKEN: token = "" } = withRootToken(env, urls);
   try {
-    return path ? readFileSync(path, "utf8").trim() : token;
+    return path ? decodeText(readFileSync(path), path).trim() : token;
   } catch (error) {
-    throw usageError(`cannot read DISTER_TOKEN_FILE, ${path}: ${(error as NodeJS.ErrnoException).code}`);
+    throw usageError(`cannot read DISTER_TOKEN_FILE, ${path}: ${fileProblem(error)}`);
   }
 }
 

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import { connect } from "node:tls";
+import { decodeText, fileProblem } from "@dister/model/text";
 import { memberProblem } from "@dister/types/internal";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
@@ -25,12 +26,12 @@ export function authorityFor(token: string, env: Io["env"]): string | undefined 
     throw usageError(`your token was not sent, because the SSH user could read it. ${ADVICE}`);
   }
   try {
-    const pem = readFileSync(path, "utf8");
+    const pem = decodeText(readFileSync(path), path);
     // This also refuses an empty file, with which Node.js would trust the public CAs.
     new X509Certificate(pem);
     return pem;
   } catch (error) {
-    throw usageError(`cannot read a certificate from ${path} (${(error as NodeJS.ErrnoException).code}). ${ADVICE}`);
+    throw usageError(`cannot read a certificate from ${path} (${fileProblem(error)}). ${ADVICE}`);
   }
 }
 

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { decodeText } from "@dister/model/text";
 import { usageError } from "./failure.ts";
 import type { Io } from "./io.ts";
 
@@ -22,7 +23,9 @@ export async function readSecretInput(
   { isOptional = false } = {},
 ): Promise<string> {
   if (isOptional && io.stdin.isTTY) return "";
-  const text = io.stdin.isTTY ? await askHidden(what, io) : (await buffer(io.stdin)).toString().replace(/\r?\n$/, "");
+  const text = io.stdin.isTTY
+    ? await askHidden(what, io)
+    : decodeText(await buffer(io.stdin), "standard input").replace(/\n$/, "");
   if (text === "" && !isOptional) throw usageError(`standard input is empty; it must contain ${what}`);
   if (/[\0\uFFFD]/.test(text))
     throw usageError(`${what} must be UTF-8 text; encode other bytes, for example as base64`);

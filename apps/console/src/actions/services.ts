@@ -1,6 +1,7 @@
-import type { Instance, Service } from "@dister/client";
+import type { Instance, Service, ServiceDefinition } from "@dister/client";
 import { withoutField } from "@dister/client/internal";
 import { isSupervised } from "@dister/deploy/internal/browser";
+import { parseJsonFile } from "@dister/model/json";
 import { hasConsulWeight } from "@dister/model/services";
 import { commandLine, countText, printCommand } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
@@ -40,7 +41,7 @@ export function register(service?: Service): Action {
     fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
     command: ([json = ""]) => `${printCommand(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
     async run([json = ""]) {
-      const { changed } = await client.services.register(JSON.parse(json));
+      const { changed } = await client.services.register(parseJsonFile(json, "the definition") as ServiceDefinition);
       return `Registered ${countText(changed, "instance")}`;
     },
   };

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 // A default import, because older versions of Node.js lack `getCACertificates`. With a named import, they would fail to load the
 // program before it can report that they are too old.
 import tls, { type SecureContext } from "node:tls";
+import { decodeText, fileProblem } from "@dister/model/text";
 import type { MemberNodeOptions } from "@dister/server";
 import { type Config, DisterError, LIMITS } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
@@ -34,12 +35,12 @@ function loopbackNames(): string[] {
 /** Trusts the certificates of a file in addition to those of Node.js. Slow: takes a large part of a second. */
 function trust(path: string): SecureContext {
   try {
-    const pem = readFileSync(path, "utf8");
+    const pem = decodeText(readFileSync(path), path);
     // Parse the text only to validate it, because `createSecureContext` silently ignores text without certificates.
     new X509Certificate(pem);
     return tls.createSecureContext({ ca: [...tls.getCACertificates("default"), pem] });
   } catch (cause) {
-    const got = `${path} (${(cause as NodeJS.ErrnoException).code ?? "unreadable"})`;
+    const got = `${path} (${fileProblem(cause)})`;
     throw new DisterError(
       "DISTER_ERR_CONFIG",
       { key: "Checks.ca", got, allowed: "a PEM file of certificates" },

@@ -1,3 +1,4 @@
+import { argumentsProblem } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import { nearest } from "@dister/types/internal/arguments";
 import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
@@ -33,6 +34,8 @@ export interface CommandLine {
  * @throws DisterError `DISTER_ERR_CONFIG` naming the flag.
  */
 export function parseCommandLine(argv: readonly string[]): CommandLine {
+  const damage = argumentsProblem(argv);
+  if (damage !== undefined) throw new DisterError("DISTER_ERR_CONFIG", {}, { message: damage });
   const command = (Object.keys(COMMANDS) as OfflineCommand[]).find((name) => name === argv[0]);
   // A backup can be inspected without a configuration, or with a broken one.
   const configFlags = command === "inspect" || command === "keys" ? [] : ["cfg", ...CONFIG_FLAGS];

@@ -1,12 +1,10 @@
 import { readFileSync } from "node:fs";
 import { resolve, sep } from "node:path";
-import { repeatedKey, repeatedKeyText } from "@dister/model/json";
-import { parseDuration } from "@dister/model/text";
+import { type ConfigTree, isTree, keyOf, parseConfigFile, setByPath } from "@dister/model/config-file";
 import { type Config, DisterError, ROLE } from "@dister/types";
 import { accepts, checkNoSurplus, checkObject, invalidArgument, nearest } from "@dister/types/internal/arguments";
 import { assertPrivatePath } from "@dister/types/internal/files";
 import { CONFIG_DEFAULTS, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
-import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured, assertUsableIp } from "./listen-rules.ts";
 import { SECRET_KEYS } from "./secrets.ts";
 
@@ -27,8 +25,6 @@ const checkSources = accepts.fields<ConfigSources>({
     if (!(value instanceof Map)) throw invalidArgument(field, value, 'a Map, such as new Map([["minnode", "1"]])');
   },
 });
-
-type Tree = { [key: string]: unknown };
 
 /**
  * Environment variables that are not configuration keys: `DISTER_URL`, `DISTER_CFG`, those that `dister` sets for a command,
@@ -84,7 +80,7 @@ export const CONFIG_FLAGS: readonly string[] = [
 
 /** True for a flag of {@link CONFIG_FLAGS} whose key is true or false. */
 export function isBooleanFlag(flag: string): boolean {
-  const child = (tree: unknown, name: string): unknown => (tree as Tree)[keyOf(name, tree as Tree, "")];
+  const child = (tree: unknown, name: string): unknown => (tree as ConfigTree)[keyOf(name, tree as ConfigTree, "")];
   return (
     CONFIG_FLAGS.includes(flag) && typeof (SHORT_FLAGS.get(flag) ?? [flag]).reduce(child, CONFIG_DEFAULTS) === "boolean"
   );
@@ -103,8 +99,7 @@ export function loadConfig(options: ConfigSources, ...surplus: undefined[]): Con
   checkNoSurplus(surplus);
   checkSources("options", options);
   const { cfg, env, flags } = options;
-  const tree: Tree = {};
-  mergeFile(tree, readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {}, CONFIG_DEFAULTS as Tree, "");
+  const tree = readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {};
   for (const name of variablesOf(env)) {
     const path = keyPathOf(name);
     if (path === undefined) assertNotMisspelled(name);
@@ -197,7 +192,7 @@ function keyPathOf(variable: string): string[] | undefined {
   return VARIABLES.includes(variable.toUpperCase()) ? variable.slice(PREFIX.length).split("_") : undefined;
 }
 
-function variableNames(tree: Tree, prefix: string): string[] {
+function variableNames(tree: ConfigTree, prefix: string): string[] {
   return Object.entries(tree).flatMap(([key, value]) => {
     const name = `${prefix}${key.toUpperCase()}`;
     return isTree(value) ? variableNames(value, `${name}_`) : [name];
@@ -208,29 +203,15 @@ function variableNames(tree: Tree, prefix: string): string[] {
 export function fileWithSecret(sources: Pick<ConfigSources, "cfg" | "env">): string | undefined {
   const path = sources.cfg ?? sources.env["DISTER_CFG"];
   const tree = readConfigFile(path) ?? {};
-  const secrets = SECRET_KEYS.map((key) => key.toLowerCase());
-  const set = Object.entries(tree).some(([key, value]) => secrets.includes(key.toLowerCase()) && value !== "");
-  return set ? (path ?? "dister.json") : undefined;
+  return SECRET_KEYS.some((key) => key in tree) ? (path ?? "dister.json") : undefined;
 }
 
-/**
- * Parses JSON with comments.
- * @param refuse - builds the error for a syntax problem. The description contains the line number, but none of the text.
- */
-export function parseJsonc(text: string, refuse: (problem: string) => Error): unknown {
-  const errors: ParseError[] = [];
-  const tree: unknown = parse(text, errors, { allowTrailingComma: true });
-  const [error] = errors;
-  if (error === undefined) return tree;
-  throw refuse(`${printParseErrorCode(error.error)} in line ${text.slice(0, error.offset).split("\n").length}`);
-}
-
-function readConfigFile(path: string | undefined): Tree | undefined {
+function readConfigFile(path: string | undefined): ConfigTree | undefined {
   const file = path ?? "dister.json";
   assertNoDash("--cfg", file);
-  let text: string;
+  let bytes: Uint8Array;
   try {
-    text = readFileSync(file, "utf8");
+    bytes = readFileSync(file);
   } catch (cause) {
     if (path === undefined && (cause as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     const got = (cause as Error).message;
@@ -238,85 +219,7 @@ function readConfigFile(path: string | undefined): Tree | undefined {
   }
   // Without --cfg, the file comes from the current directory, where another user may have planted it.
   if (path === undefined) assertPrivatePath(file, { isShared: true });
-  const tree = parseJsonc(
-    text,
-    (got) => new DisterError("DISTER_ERR_CONFIG", { key: file, got, allowed: "JSON with comments" }),
-  );
-  if (typeof tree !== "object" || tree === null || Array.isArray(tree)) {
-    throw new DisterError("DISTER_ERR_CONFIG", { key: file, got: "another type", allowed: "an object" });
-  }
-  const repeated = repeatedKey(text, { isLoose: true });
-  if (repeated !== undefined) {
-    const details = { key: repeated.path, got: "two values", allowed: "one value" };
-    throw new DisterError("DISTER_ERR_CONFIG", details, { message: `${file}: ${repeatedKeyText(repeated)}` });
-  }
-  return tree as Tree;
-}
-
-/** Finds a key without regard to case. */
-function keyOf(name: string, known: Tree, path: string): string {
-  const key = Object.keys(known).find((one) => one.toLowerCase() === name.toLowerCase());
-  if (key !== undefined) return key;
-  const close = nearest(name, Object.keys(known));
-  const allowed = close === undefined ? Object.keys(known).join(", ") : `${path}${close}`;
-  throw new DisterError(
-    "DISTER_ERR_CONFIG",
-    { key: `${path}${name}`, got: "an unknown key", allowed },
-    {
-      message: `unknown configuration key ${path}${name}. ${close === undefined ? `The keys are: ${allowed}` : `Did you mean ${allowed}?`}`,
-    },
-  );
-}
-
-function isTree(value: unknown): value is Tree {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-function mergeFile(into: Tree, from: Tree, known: Tree, path: string): void {
-  for (const [name, value] of Object.entries(from)) {
-    const key = keyOf(name, known, path);
-    if (isTree(known[key]) && isTree(value)) {
-      const inner: Tree = {};
-      into[key] = inner;
-      mergeFile(inner, value, known[key], `${path}${key}.`);
-    } else if (typeof value === "string") setText(into, key, value, known[key]);
-    else into[key] = value;
-  }
-}
-
-/** Sets an existing key from text, converted to the type of its default. */
-function setByPath(into: Tree, path: readonly string[], text: string): void {
-  let tree = into;
-  let known = CONFIG_DEFAULTS as Tree;
-  for (const name of path) {
-    const key = keyOf(name, known, "");
-    const fallback = known[key];
-    if (!isTree(fallback)) return setText(tree, key, text, fallback);
-    tree[key] ??= {};
-    tree = tree[key] as Tree;
-    known = fallback;
-  }
-}
-
-/** Sets a key from text; an empty text selects the default, as in the original system. */
-function setText(tree: Tree, key: string, text: string, fallback: unknown): void {
-  const ms = key.endsWith("Ms") ? parseDuration(text) : undefined;
-  if (text === "") delete tree[key];
-  else if (ms !== undefined) tree[key] = Math.round(ms);
-  else tree[key] = fromText(text, fallback);
-}
-
-function fromText(text: string, fallback: unknown): unknown {
-  if (typeof fallback === "number") return /^-?\d{1,15}$/.test(text) ? Number(text) : text;
-  if (typeof fallback === "boolean")
-    return text === "true" || text === "1" ? true : text === "false" || text === "0" ? false : text;
-  if (Array.isArray(fallback)) {
-    return text
-      .split(",")
-      .map((item) => item.trim())
-      .filter((item) => item !== "");
-  }
-  return text;
+  return parseConfigFile(bytes, file);
 }
 
 /** @throws DisterError `DISTER_ERR_CONFIG` if the node could not reach its peers, or would be open to the network. */

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { decodeText } from "@dister/model/text";
 import { type Config, DisterError, type Logger, ROLE } from "@dister/types";
 import { ConfigSchema } from "@dister/types/internal/schemas";
 import { type TlsFiles, warnIfReadable } from "./tls-files.ts";
@@ -18,8 +19,9 @@ export function secretList(value: Config["Secret"]): readonly string[] {
  * @throws DisterError `DISTER_ERR_CONFIG` for an unreadable file.
  */
 export function openingSecrets({ Secret, FormerSecretFile }: Config): readonly string[] {
-  const former = FormerSecretFile === "" ? [] : keysIn(textOf(FormerSecretFile, refusal("FormerSecretFile")));
-  return [...secretList(Secret), ...former];
+  // A backup of 0.6.0 can be encrypted with a key that is not text, so these bytes need not be UTF-8.
+  const former = FormerSecretFile === "" ? "" : bytesOf(FormerSecretFile, refusal("FormerSecretFile")).toString();
+  return [...secretList(Secret), ...keysIn(former)];
 }
 
 /** Returns the credentials with which nodes prove to each other that they belong to the group. */
@@ -108,11 +110,20 @@ function keysIn(text: string): string[] {
   return text.split("\n").flatMap((line) => line.trim() || []);
 }
 
-function textOf(path: string, refuse: ReturnType<typeof refusal>): string {
+function bytesOf(path: string, refuse: ReturnType<typeof refusal>): Buffer {
   try {
-    return readFileSync(path, "utf8").trim();
+    return readFileSync(path);
   } catch (cause) {
     throw refuse(`${path} (${(cause as NodeJS.ErrnoException).code})`, "a readable file", { cause });
+  }
+}
+
+function textOf(path: string, refuse: ReturnType<typeof refusal>): string {
+  const bytes = bytesOf(path, refuse);
+  try {
+    return decodeText(bytes, path).trim();
+  } catch (cause) {
+    throw refuse(path, "text in UTF-8", { cause, message: (cause as Error).message });
   }
 }
 

@@ -1,6 +1,8 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { fileProblem } from "@dister/model/text";
 import type { ServiceFiles } from "@dister/server/internal";
+import { isDisterError } from "@dister/types";
 
 const SERVICE_FILE = /\.(?:json|hcl)$/;
 /** Matches the names of files that were probably meant to define services. Windows hides the ending `.txt`. */
@@ -24,7 +26,7 @@ export async function readServiceFiles(directory: string): Promise<ServiceFiles>
         throw new Error("a service file is JSON or HCL, and its name ends with .json or .hcl");
       files.set(file, parseServiceFile(await regularFile(join(directory, file)), file));
     } catch (error) {
-      unreadable.set(file, (error as Error).message);
+      unreadable.set(file, isDisterError(error) ? fileProblem(error) : (error as Error).message);
     }
   }
   return (node) => {

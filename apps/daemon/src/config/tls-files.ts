@@ -1,4 +1,5 @@
 import { readFile, stat } from "node:fs/promises";
+import { decodeText, fileProblem } from "@dister/model/text";
 import { type Clock, type Config, DisterError, isDisterError, type Logger, ROLE, type Timer } from "@dister/types";
 import { isReadableByAll } from "@dister/types/internal/files";
 import { TlsCredentials } from "@dister/wire";
@@ -127,14 +128,16 @@ export class TlsFiles {
 
 async function readCredentials({ Tls, Group, Role }: TlsConfig, clock: Clock): Promise<TlsCredentials> {
   const read = (field: (typeof FIELDS)[number]): Promise<string> =>
-    readFile(Tls[field], "utf8").catch((cause: NodeJS.ErrnoException) => {
-      const got = `${Tls[field]} (${cause.code ?? "unreadable"})`;
-      throw new DisterError(
-        "DISTER_ERR_CONFIG",
-        { key: `Tls.${field}`, got, allowed: "a readable PEM file" },
-        { cause },
-      );
-    });
+    readFile(Tls[field])
+      .then((bytes) => decodeText(bytes, Tls[field]))
+      .catch((cause: unknown) => {
+        const got = `${Tls[field]} (${fileProblem(cause)})`;
+        throw new DisterError(
+          "DISTER_ERR_CONFIG",
+          { key: `Tls.${field}`, got, allowed: "a readable PEM file" },
+          { cause },
+        );
+      });
   const pem = { cert: await read("cert"), key: await read("key"), ca: await read("ca") };
   return TlsCredentials.of(pem, { group: Group, client: Role === ROLE.client, wallMs: clock.wallMs() });
 }

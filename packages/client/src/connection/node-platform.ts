@@ -11,6 +11,7 @@ import { performance } from "node:perf_hooks";
 import { finished } from "node:stream";
 // The timers are imported, because the tests of an application may replace the global ones.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
+import { decodeText } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
 import { assertPrivatePath, readPrivateFile, replaceFile } from "@dister/types/internal/files";
@@ -53,7 +54,7 @@ export const platform: Platform = {
   },
   localTrustFile,
   verifiedFetch,
-  readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : readFileSync(path, "utf8")),
+  readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : decodeText(readFileSync(path), path)),
   writeFile: writePrivately,
   // Of the characters that Windows forbids in a file name, `encodeURIComponent` leaves only the asterisk.
   ...(process.platform === "win32" && {

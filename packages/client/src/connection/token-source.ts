@@ -1,3 +1,4 @@
+import { fileProblem } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import type { Platform } from "./platform.ts";
 
@@ -24,7 +25,7 @@ export function tokenFromEnvironment(platform: Platform): TokenSource {
     try {
       token = platform.readFile(path).trim() || token;
     } catch (error) {
-      problem = String((error as { code?: string }).code);
+      problem = fileProblem(error);
     }
     if (token !== "") return token;
     const details = { field: "DISTER_TOKEN_FILE", got: `${path} (${problem})`, allowed: "a file with a token" };

@@ -8,6 +8,7 @@ import { Agent, type RequestOptions, request } from "node:https";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { localNodeKeyPath } from "@dister/model/access";
+import { decodeText } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import { memberProblem } from "@dister/types/internal";
 import { isLoopback } from "@dister/types/internal/addresses";
@@ -108,7 +109,7 @@ async function verifiedSocket({ host, port, servername }: RequestOptions, trust:
   const trustFile = isFile ? trust : trust.path;
   let socket: TLSSocket | undefined;
   try {
-    const pem = isFile ? readFileSync(trust, "utf8") : trust.ca;
+    const pem = isFile ? decodeText(readFileSync(trust), trust) : trust.ca;
     // This also refuses an empty file, with which Node.js would trust the public CAs.
     const key = createPublicKey(pem);
     // With a known public key, skip the checks of names and dates: the handshake proves that the other side holds the private

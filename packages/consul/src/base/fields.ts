@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { DisterError } from "@dister/types";
 import { assertJsonShape } from "@dister/types/internal/schemas";
 import { durationMs, NS_PER_MS } from "./duration.ts";
@@ -7,6 +8,12 @@ import { ConsulError } from "./errors.ts";
 const VALUES_MAX = 10_000;
 /** The part of a field name that an error message shows. */
 const NAME_CHARS_MAX = 200;
+
+/** @throws ConsulError for other bytes than UTF-8, which would be stored damaged. */
+export function bodyText(body: Uint8Array): string {
+  if (!isUtf8(body)) throw new ConsulError(400, "Request decode failed: the body is not UTF-8");
+  return new TextDecoder().decode(body);
+}
 
 /** Parses a request body; an empty one is an empty object. */
 export function parseJson(text: string): unknown {

@@ -1,6 +1,6 @@
 // Parses HCL 1, the language of Consul's files and policies. It has literals, lists, and blocks, and no expressions.
 
-import { bytesText, fileError, lineAt } from "@dister/model/text";
+import { bytesText, invalidFile, lineAt } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import { HclFault, nextToken, type Token } from "./hcl-tokens.ts";
 
@@ -13,12 +13,12 @@ import { HclFault, nextToken, type Token } from "./hcl-tokens.ts";
  */
 export function parseHcl(text: string, file: string): Record<string, unknown> {
   if (Buffer.byteLength(text) > LIMITS.hclBytesMax)
-    throw fileError(file, `it has more than ${bytesText(LIMITS.hclBytesMax)}. Split it`);
+    throw invalidFile(file, `it has more than ${bytesText(LIMITS.hclBytesMax)}. Split it`);
   try {
     return new Parser(text).body("end", 0);
   } catch (error) {
     if (!(error instanceof HclFault)) throw error;
-    throw fileError(file, `invalid HCL in line ${lineAt(text, error.offset)}: ${error.message}`);
+    throw invalidFile(file, `invalid HCL in line ${lineAt(text, error.offset)}: ${error.message}`);
   }
 }
 

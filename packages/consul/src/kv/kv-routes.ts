@@ -3,7 +3,7 @@ import { DisterError, type KvRecord, LIMITS } from "@dister/types";
 import type { AdapterReply, BackendState } from "@dister/types/internal";
 import { FlagsSchema, isBase64Value, KeySchema, parseOrThrow } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
-import { Fields, parseJson } from "../base/fields.ts";
+import { bodyText, Fields, parseJson } from "../base/fields.ts";
 import { sessionIdOf } from "../base/session-id.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import {
@@ -45,7 +45,7 @@ export function kvRoutes(parts: RouteParts): Routes {
       write(call, verbOf(call, PUT_VERBS) ?? "set", await call.body(LIMITS.consulValueBytesMax)),
     "DELETE kv/": (call) => write(call, verbOf(call, DELETE_VERBS) ?? "delete", Buffer.alloc(0)),
     "PUT txn": async (call) => {
-      const operations = operationsOf((await call.body(LIMITS.consulValueBytesMax)).toString());
+      const operations = operationsOf(bodyText(await call.body(LIMITS.consulValueBytesMax)));
       const { results, errors } = await transact(backend, call.access, operations);
       const Errors = errors.map(({ OpIndex, What }) => ({ OpIndex, What }));
       if (Errors.length > 0) return json({ Results: null, Errors }, 409);

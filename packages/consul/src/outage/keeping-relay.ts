@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
@@ -120,7 +121,8 @@ export class KeepingRelay implements AdapterRelay {
 
     const local = localRequestOf(method, url);
     const sent = { url, secret, body: Buffer.from(body).toString() };
-    const canAnswer = () => local !== undefined && body.length <= LIMITS.consulBodyBytesMax && memory.canAnswer(secret);
+    const canAnswer = () =>
+      local !== undefined && body.length <= LIMITS.consulBodyBytesMax && isUtf8(body) && memory.canAnswer(secret);
     if (canAnswer() && (memory.kept.length > 0 || this.#isCutOff())) return memory.answer(local!, sent);
     if (method !== "GET" && memory.kept.length > 0) {
       const reason = "the agent cannot verify this request alone, and earlier ones wait for a server. Try again later";

@@ -2,7 +2,8 @@
 // error.
 
 import { compareText } from "../collections/compare-text.ts";
-import { lineAt, repeatedKey, repeatedKeyText } from "../json/repeated-key.ts";
+import { parseJsonFile } from "../json/json-file.ts";
+import { fileProblem, lineAt } from "../text/file-text.ts";
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string>>;
@@ -26,7 +27,7 @@ export const RELEASE_VARIABLE = "RELEASE";
 type Entry = readonly [name: string, value: string, offset?: number, written?: string];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
-const JSON_START = /^\s*[{[]/;
+const JSON_START = /^\s*[{[/]/;
 const BLANK_LINE = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y;
 const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
 const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
@@ -41,8 +42,6 @@ const DISPUTES: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/^(["']).*\1.*\1/, "some take a later quote for the end of the value"],
   [/^`/, "only some take backticks for quotes"],
 ];
-/** Matches a JSON string or a JSON number. */
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|(-?\d[\d.eE+-]*)/g;
 
 /**
  * Reads dotenv text, or a JSON object of strings, numbers, and booleans.
@@ -146,20 +145,18 @@ function dotenvEntries(text: string): Entry[] | string {
 
 /** Returns the variables in a JSON object, or a string that describes why the text is invalid. */
 function jsonEntries(text: string): Entry[] | string {
-  let entries: [string, unknown][];
+  let content: unknown;
   try {
-    entries = Object.entries(JSON.parse(text));
-  } catch {
-    return "it is malformed JSON";
+    const numberOf = (written: string): number => (String(Number(written)) === written ? Number(written) : Number.NaN);
+    content = parseJsonFile(text, "the environment", { numberOf });
+  } catch (error) {
+    return fileProblem(error);
   }
-  if (entries.some(([name]) => !NAME.test(name))) return "it must be a JSON object whose keys are names of variables";
+  const entries = content instanceof Object ? Object.entries(content) : undefined;
+  if (entries === undefined || entries.some(([name]) => !NAME.test(name)))
+    return "it must be a JSON object whose keys are names of variables";
   const [nested] = entries.find(([, one]) => typeof one === "object") ?? [];
   if (nested !== undefined) return `${nested} must be a string, a number, or a boolean`;
-  // Inspect the raw text too, because JSON.parse keeps only the last of two equal names, and rounds numbers.
-  const repeated = repeatedKey(text);
-  if (repeated !== undefined) return repeatedKeyText(repeated);
-  const isChanged = [...text.matchAll(JSON_TOKEN)].some(
-    ([, number]) => number !== undefined && String(Number(number)) !== number,
-  );
+  const isChanged = entries.some(([, one]) => Number.isNaN(one));
   return isChanged ? "a number would lose digits; put it in quotes" : entries.map(([name, one]) => [name, String(one)]);
 }

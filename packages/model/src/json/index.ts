@@ -1,4 +1,3 @@
-/** Finds a key that occurs twice in a JSON text. */
+/** Parses the JSON that users write. */
 
 export { type JsonFileOptions, parseJsonFile } from "./json-file.ts";
-export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./repeated-key.ts";

@@ -34,3 +34,14 @@ test("loose keys are the same in any spelling, except those that a user chooses"
   expect(parse('{"check_id":1,"CheckID":2}')).toThrow('"CheckID" is set twice, in line 1');
   expect(parse('{"Meta":[{"a":1,"A":2}]}')()).toEqual({ Meta: [{ a: 1, A: 2 }] });
 });
+
+test.each(["[1,]", "// a\n1"])("%j is not plain JSON", (text) => {
+  expect(() => parseJsonFile(text, "f", { isPlain: true })).toThrow("invalid JSON in line 1");
+});
+
+test.each(['{"pass":"hunter2" "a":1}', '{pass:"hunter2"}', '{"pass":"hunter2"}x', '{"pass":"hunter2', '["hunter2",'])(
+  "the error for %s has a position, and none of the text",
+  (text) => {
+    expect(() => parseJsonFile(text, "f")).toThrow(/^cannot use f: invalid JSON in line 1, column \d+: [a-z ]+$/);
+  },
+);

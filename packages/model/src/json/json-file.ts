@@ -2,16 +2,22 @@
 
 import { LIMITS } from "@dister/types";
 import { type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";
-import { fileError, lineAt } from "../text/file-text.ts";
+import { invalidFile, lineAt } from "../text/file-text.ts";
 
 export interface JsonFileOptions {
   /** Keys that differ only in case and underscores are the same, as in the files of nodes and of Consul. */
   readonly isLoose?: boolean;
   /** The line of the file in which the text starts; default: 1. */
   readonly firstLine?: number;
+  /** A text with only comments and white space gives undefined, instead of an error. */
+  readonly mayBeEmpty?: boolean;
+  /** Refuses comments and trailing commas, for a value that other programs will parse. */
+  readonly isPlain?: boolean;
+  /** Converts a number as it is written; default: `Number`, which rounds. */
+  readonly numberOf?: (written: string) => unknown;
 }
 
-interface Source extends Required<JsonFileOptions> {
+interface Source extends JsonFileOptions {
   readonly text: string;
   readonly file: string;
 }
@@ -26,33 +32,40 @@ const TOO_DEEP = `it has more than ${LIMITS.jsonDepthMax} levels of objects and 
  * @throws DisterError `DISTER_ERR_INVALID` with the line.
  */
 export function parseJsonFile(text: string, file: string, options: JsonFileOptions = {}): unknown {
-  const source = { text, file, isLoose: false, firstLine: 1, ...options };
-  return contentOf(treeOf(source), [], source);
+  const source = { text, file, ...options };
+  const tree = treeOf(source);
+  return tree && contentOf(tree, [], source);
 }
 
-function treeOf(source: Source): Node {
-  const { text, file } = source;
+function treeOf(source: Source): Node | undefined {
+  const { text, file, mayBeEmpty = false, isPlain = false } = source;
   const errors: ParseError[] = [];
   let tree: Node | undefined;
   try {
-    tree = parseTree(text, errors, { allowTrailingComma: true });
+    tree = parseTree(text, errors, {
+      allowTrailingComma: !isPlain,
+      disallowComments: isPlain,
+      allowEmptyContent: mayBeEmpty,
+    });
   } catch {
     // The parser is recursive, and has run out of stack.
-    throw fileError(file, TOO_DEEP);
+    throw invalidFile(file, TOO_DEEP);
   }
-  if (errors[0] === undefined) return tree!;
+  if (errors[0] === undefined) return tree;
   const { error, offset } = errors[0];
   const column = offset - text.slice(0, offset).lastIndexOf("\n");
   const problem = printParseErrorCode(error)
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ")
     .toLowerCase();
-  throw fileError(file, `invalid JSON in line ${lineOf(source, offset)}, column ${column}: ${problem}`);
+  throw invalidFile(file, `invalid JSON in line ${lineOf(source, offset)}, column ${column}: ${problem}`);
 }
 
 /** @param path - the keys of the enclosing objects, and undefined for each list. */
 function contentOf(node: Node, path: readonly (string | undefined)[], source: Source): unknown {
+  if (node.type === "number" && source.numberOf)
+    return source.numberOf(source.text.slice(node.offset, node.offset + node.length));
   if (node.children === undefined) return node.value;
-  if (path.length >= LIMITS.jsonDepthMax) throw fileError(source.file, TOO_DEEP);
+  if (path.length >= LIMITS.jsonDepthMax) throw invalidFile(source.file, TOO_DEEP);
   if (node.type === "array") return node.children.map((item) => contentOf(item, [...path, undefined], source));
   const properties = node.children.map(({ children }) => children as [key: Node, value: Node]);
   assertDistinct(
@@ -76,11 +89,11 @@ function assertDistinct(keys: readonly Node[], path: readonly string[], source: 
     const [first, second] = [lineOf(source, earlier), lineOf(source, offset)];
     const place = first === second ? `line ${first}` : `lines ${first} and ${second}`;
     const shown = JSON.stringify([...path, name].join(".").slice(0, PATH_CHARS_MAX));
-    throw fileError(source.file, `${shown} is set twice, in ${place}. Merge the two, or remove one`);
+    throw invalidFile(source.file, `${shown} is set twice, in ${place}. Merge the two, or remove one`);
   }
 }
 
-function lineOf({ text, firstLine }: Source, offset: number): number {
+function lineOf({ text, firstLine = 1 }: Source, offset: number): number {
   return firstLine - 1 + lineAt(text, offset);
 }
 

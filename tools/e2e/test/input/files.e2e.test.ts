@@ -60,7 +60,7 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
   ],
   "dister kv import f": [
     ['{"key":"a","value":"1"}\n\n{"key":"a","value":"2"}\n', /a is set twice, in lines 1 and 3/],
-    ['{"key":"a","value":"1","value":"2"}', /line 1.*"value" twice/],
+    ['{"key":"a","value":"1","value":"2"}', /"value" is set twice, in line 1/],
     ['{"key":"a","value":"1","ttl":1}', /line 1.*"ttl"/],
     ['\n{"key":"a","value":"1"}{"key":"b","value":"1"}', /line 2, column 24/],
   ],
@@ -94,7 +94,17 @@ test.each([
 ])("a wrong %s in the working directory is refused, and nothing is stored", async (name, error) => {
   const cwd = directoryWith({ [name]: `service: typo\n${WEB}saok: 1s\n` });
   expect(await run("dister deploy typo v1", cwd)).toMatchObject({ code: 2, stderr: expect.stringMatching(error) });
-  expect(await run("dister history typo", cwd)).toMatchObject({ code: 4, stdout: "" });
+  expect(await run("dister history typo", directoryWith())).toMatchObject({ code: 4, stdout: "" });
+});
+
+test.each([
+  ["dister.yaml", "host: vm1.invalid", /dister\.yaml:2: there is no setting "host"/],
+  ["dister.yaml", "Hosts: vm1.invalid", /dister\.yaml:2: there is no setting "Hosts"/],
+  ["dister.yml", "hosts: vm1.invalid", /dister\.yml would be ignored/],
+])("beside a %s with %j, no command goes to the cluster of this machine instead", async (name, line, error) => {
+  const cwd = directoryWith({ [name]: `service: far\n${line}\n${WEB}` });
+  expect(await run("dister env set far A=1", cwd)).toMatchObject({ code: 2, stderr: expect.stringMatching(error) });
+  expect(await run(`dister --api ${node.url} history far`, cwd)).toMatchObject({ code: 4, stdout: "" });
 });
 
 test("`dister service import` refuses a field of a service that it does not know", async () => {

@@ -55,7 +55,7 @@ export function addDeploy(program: Command, session: Session): void {
           throw new InvalidArgumentError(
             `name both the service and the release: ${project?.service ? commandLine("deploy", project.service, checked) : "dister deploy SERVICE RELEASE"}`,
           );
-        const file = readDeployFile(project, checked);
+        const file = await readDeployFile(project, checked);
         const service = await serviceOf(checked, session);
         const local = { path: project?.path ?? ".", fetch: file?.settings.fetch, isNamed: flags.file !== undefined };
         const code = codeToDeploy(given, local, session.io);

@@ -25,7 +25,7 @@ export async function showRoutes(
   if (isMethod || requests.length === 0 || !requests.every(isRequest))
     throw usageError("name a path, or a method and a path in one argument, such as 'POST /orders/12/refund'");
   const project = await session.project();
-  const file = project?.service === service ? readDeployFile(project, service) : undefined;
+  const file = project?.service === service ? await readDeployFile(project, service) : undefined;
   if (file !== undefined) await session.local(async () => routesReply(file.settings, type, requests));
   else await session.read(async ({ client }) => routesReply(await storedSettings(client, service), type, requests));
 }

@@ -14,6 +14,7 @@ import {
 import { commandLine, countText, shownWord } from "@dister/model/text";
 import { keyDirectories, openVariables } from "@dister/secrets";
 import { COPIES_REMAIN } from "../../kv/purge.ts";
+import { fileName } from "../../kv/value.ts";
 import type { Session } from "../../session/session.ts";
 import { ask, notConfirmed } from "../../terminal/confirm.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
@@ -21,7 +22,7 @@ import { CommandError, refused, usageError } from "../../terminal/failure.ts";
 import { type Reply, warn } from "../../terminal/output.ts";
 import { printable, simpleTable } from "../../terminal/table.ts";
 import { authorOf, type ChangeFlags, runChange } from "../changes/change.ts";
-import { fileName, readText } from "../project/project.ts";
+import { readText } from "../project/project.ts";
 import { DRY_RUN } from "../text/change-text.ts";
 import { likelySecrets, loaderAdvice } from "./dotenv-advice.ts";
 

@@ -2,8 +2,10 @@
 
 import { constants, existsSync, lstatSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import type { DeployFile } from "@dister/deploy/file";
+import { isDisterError, LIMITS } from "@dister/types";
 import { pathProblem } from "@dister/types/internal/files";
-import { readValue } from "../../kv/value.ts";
+import { fileName, readInputText } from "../../kv/value.ts";
 import { isRoot } from "../../machine/system.ts";
 import type { Project } from "../../session/session.ts";
 import { usageError } from "../../terminal/failure.ts";
@@ -13,20 +15,38 @@ import { installedUnits } from "../units/installed-units.ts";
 
 export const DEFAULT_FILE = "dister.yaml";
 
+/** Names that are meant for {@link DEFAULT_FILE}. Windows hides the ending `.txt`. */
+const MISNAMED = ["dister.yml", "dister.yaml.txt", "Dister.yaml"];
+
 /**
- * Reads the named file, or else dister.yaml of the working directory. Returns undefined if there is none. A mistake in any other
- * setting than `hosts` is no error here, so that it cannot prevent a rollback.
+ * Reads the named file, or else dister.yaml of the working directory. Returns undefined if there is none. A mistake is an error here
+ * only if it leaves the hosts in doubt, so that no other mistake can prevent a rollback.
  */
 export async function readProject(named: string | undefined, io: Io): Promise<Project | undefined> {
-  if (named === undefined && !existsSync(DEFAULT_FILE)) return undefined;
+  if (named === undefined && !existsSync(DEFAULT_FILE)) {
+    const other = MISNAMED.find((name) => existsSync(name) && plantingProblem(name, io) === undefined);
+    if (other === undefined) return undefined;
+    throw usageError(`${other} would be ignored, with its hosts. Rename it to ${DEFAULT_FILE}`);
+  }
   const path = named ?? DEFAULT_FILE;
   const distrust = named === undefined ? plantingProblem(path, io) : undefined;
   if (distrust !== undefined) return { path, text: "", service: undefined, hosts: [], distrust };
   const text = await readText(path, io);
   const { readDestination } = await import("@dister/deploy/internal/destination");
-  const { service, hosts, problem } = readDestination(text);
+  const { service, hosts, problem, isInDoubt } = readDestination(text);
+  if (isInDoubt) await parseProject(text, path);
   if (problem !== undefined) throw usageError(printable(`${fileName(path)}: ${problem}`));
   return { path, text, service, hosts };
+}
+
+/** Returns all settings of a file. The parser is large, and is loaded on demand. @throws CommandError with the first mistake. */
+export async function parseProject(text: string, path: string): Promise<DeployFile> {
+  const { parseDeployFile } = await import("@dister/deploy/file");
+  try {
+    return parseDeployFile(text, fileName(path));
+  } catch (error) {
+    throw isDisterError(error) ? usageError(error.message.split("\n").map(printable).join("\n")) : error;
+  }
 }
 
 /** Says why another user may have planted a file: the program of an installed service for root, or anyone in a directory such as /tmp. */
@@ -43,10 +63,6 @@ export function rootProblem(path: string, io: Io): string | undefined {
   return isRoot() && installedUnits().length > 0 ? writerProblem(path, io) : undefined;
 }
 
-export function fileName(path: string): string {
-  return path === "-" ? "standard input" : path;
-}
-
 /** Says who else than root and the caller of sudo can change a file, or returns undefined. */
 function writerProblem(path: string, { env }: Io): string | undefined {
   const caller = { uid: Number(env["SUDO_UID"] ?? 0), gid: Number(env["SUDO_GID"] ?? 0) };
@@ -54,9 +70,10 @@ function writerProblem(path: string, { env }: Io): string | undefined {
 }
 
 export async function readText(file: string, io: Io): Promise<string> {
-  const value = await readValue(file, io);
-  if (typeof value === "string" && value.trim() !== "") return value;
+  const text = await readInputText(file, { stdin: io.stdin, field: "file", bytesMax: LIMITS.valueBytesMax }).catch(
+    (error: Error) => Promise.reject(usageError(printable(error.message))),
+  );
   // Refuse an empty file, because it usually comes from a failed step of a pipeline.
-  const problem = typeof value === "string" ? "is empty" : "does not contain text";
-  throw usageError(printable(`${fileName(file)} ${problem}`));
+  if (text.trim() === "") throw usageError(printable(`${fileName(file)} is empty`));
+  return text;
 }

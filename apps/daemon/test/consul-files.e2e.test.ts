@@ -16,7 +16,7 @@ type Tree = { readonly [name: string]: unknown };
 const REQUIRED =
   /^service$|^service\.name$|\.(?:http|interval|ttl)$|^check\.service_id$|^service\.tagged_addresses\.wan\./;
 const SERVICE_FIELDS = ["ID", "Service", "Tags", "Address", "Meta", "Port", "Weights", "EnableTagOverride"];
-const CHECK_FIELDS = ["CheckID", "Name", "Notes", "Status", "ServiceID", "Type"];
+const CHECK_FIELDS = ["CheckID", "Name", "Notes", "Status", "ServiceID"];
 
 function completeFile(name: string, web: string, id: string): Tree {
   const timing = { interval: "1s", timeout: "30s", success_before_passing: 1, failures_before_critical: 2 };
@@ -119,7 +119,7 @@ test.skipIf(!HAS_CONSUL)(
     await cluster.ready();
 
     const probes = async () =>
-      Object.values<Tree>((await registered(consul.url)).checks).filter(({ Type }) => Type === "http");
+      Object.values<Tree>((await registered(consul.url)).checks).filter(({ CheckID, Name }) => /^service:/.test(String(CheckID)) && Name !== "alive");
     await expect.poll(async () => new Set((await probes()).map(({ Status }) => Status))).toEqual(new Set(["passing"]));
     const expected = await registered(consul.url);
     expect(Object.keys(expected.services)).toHaveLength(names.length);

@@ -49,7 +49,12 @@ export class FileInstances {
 
   all(): DirectoryContent["instances"] {
     const defined = [...this.#byId.values()].filter(({ files }) => files.size > 0);
-    return defined.map(({ files, service }) => ({ files: [...files], service }));
+    return defined.map(({ files, service, target, checks }) => {
+      const firstReports = [...(target.checks ?? []), ...checks].flatMap(({ check, status }) =>
+        check.type === "ttl" && status !== "critical" ? [{ check: check.id!, status }] : [],
+      );
+      return { files: [...files], service, firstReports };
+    });
   }
 
   #withoutOwner(path: string, target: string): DisterError {

@@ -20,6 +20,8 @@ export interface CheckOwner {
    * in dister's own file format.
    */
   readonly id?: string;
+  /** The checks that are defined inside of a service of Consul. */
+  readonly checks?: readonly CheckDefinition[];
   /** Returns the definition with these additional checks. @throws DisterError if the result is invalid. */
   readonly withChecks: (checks: readonly CheckDefinition[]) => ServiceSpec;
 }
@@ -87,7 +89,7 @@ function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefi
     // Even an empty `consul` says that the weight has Consul's unit.
     return { ...service, instances: service.instances.map((instance) => ({ consul: {}, ...instance })) };
   };
-  return { id, withChecks };
+  return { id, checks: own, withChecks };
 }
 
 /**

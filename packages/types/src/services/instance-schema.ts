@@ -20,7 +20,7 @@ const FileSourceSchema = z
       .array(idText)
       .max(LIMITS.instanceChecksMax)
       .optional()
-      .describe("For the checks of a machine: the ids of those that come from files."),
+      .describe("The ids of the checks that come from files."),
   })
   .meta({ id: "FileSource" });
 /** The service files that define an instance. The instance stores this, so that the agent needs no record of its own. */

@@ -9,6 +9,8 @@ export interface FileInstance {
    * special instance that stands for the node, and that contains only those checks.
    */
   readonly service: ServiceSpec;
+  /** The `ttl` checks that do not start as critical. Each gets this report when it is new, as in Consul. */
+  readonly firstReports?: readonly { readonly check: string; readonly status: "passing" | "warning" }[];
 }
 
 /** What the service files of an agent define. */

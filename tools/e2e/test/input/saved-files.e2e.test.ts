@@ -30,7 +30,7 @@ const READERS: readonly (readonly [line: string, text: (name: string) => string,
   ],
   [
     "dister addservice f",
-    (name) => lines("// a", `{"name": "${name}", "type": "tcp", "node": [{${INSTANCE} "title": "café"},]}`),
+    (name) => lines("// a", `{"name": "${name}", "type": "tcp", "node": [{${INSTANCE} "meta": {"a": "café"}},]}`),
     "dister service get",
   ],
   [

@@ -5,7 +5,7 @@ import { CallAccount } from "../../dispatch/call-account.ts";
 import type { Dispatcher } from "../../dispatch/dispatcher.ts";
 
 /** Runs an operation of the API with the token of the agent. @throws DisterError if the reply is an error. */
-export type AgentWrite = (operation: "service.setMany" | "instance.deleteMany", body: unknown) => Promise<void>;
+export type AgentWrite = (operation: "service.setMany" | "instance.deleteMany" | "check.report", body: unknown, query?: Readonly<Record<string, string>>) => Promise<void>;
 
 /**
  * Returns the function with which this node's agent registers and removes instances. Its writes are handled like API requests
@@ -17,12 +17,12 @@ export function agentWrite(
   secret: string | undefined,
 ): AgentWrite {
   const connection = { key: { name: "the agent" }, close: () => undefined };
-  return async (operation, body) => {
+  return async (operation, body, query = {}) => {
     const result = Promise.withResolvers<void>();
     void dispatcher().dispatch({
       operation,
       route: ROUTES[operation].route,
-      query: {},
+      query,
       requestId: undefined,
       withoutStreams: {},
       caller: { secret, address: "127.0.0.1", channel: "loopback" },

@@ -11,6 +11,8 @@ export type Change = {
   readonly key: string;
   /** The files that define the instance now, and those that defined it before. */
   readonly files: readonly string[];
+  /** The first reports of the checks that the change adds. */
+  readonly reports?: FileInstance["firstReports"];
   isDone?: true;
 } & ({ readonly set: ServiceSpec } | { readonly remove: { readonly name: string; readonly id: string } });
 
@@ -30,7 +32,7 @@ export function changesOf(
 ): Change[] {
   const stored = new Map(fromFiles.map((one) => [instanceKey(one), one]));
   const changes: Change[] = [];
-  for (const { service, files } of instances) {
+  for (const { service, files, firstReports = [] } of instances) {
     const key = keyOf(service);
     const given = service.instances[0]!;
     const old = stored.get(key)?.file;
@@ -41,10 +43,11 @@ export function changesOf(
       .slice(0, 32);
     if (digest === old?.digest) continue;
     const isNode = service.name === NODE_CHECKS_SERVICE;
-    const file = { names: [...files], digest, ...(isNode && { checks: given.checks.map(({ id }) => id!) }) };
+    const file = { names: [...files], digest, checks: given.checks.flatMap(({ id }) => id ?? []) };
     const instance = isNode ? withChecks(node, old, given) : { ...given, agent: node.agent };
     const set = { ...service, instances: [{ ...instance, file }] };
-    changes.push({ key, files: [...files, ...(old?.names ?? [])], set });
+    const reports = firstReports.filter(({ check }) => old === undefined || old.checks?.includes(check) === false);
+    changes.push({ key, files: [...files, ...(old?.names ?? [])], set, reports });
   }
   for (const [key, { service: name, id, file }] of stored) {
     const rest = name === NODE_CHECKS_SERVICE ? withChecks(node, file) : undefined;

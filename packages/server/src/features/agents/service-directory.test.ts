@@ -53,7 +53,10 @@ class Machine {
         node: this.stored.get(NODE_CHECKS_SERVICE)!,
         fromFiles: this.#fromFiles(),
       }),
-      write: async (_operation, body) => this.#write(body as { name: string; instances?: InstanceConfig[] }[]),
+      write: async (operation, body, query) => {
+        if (operation === "check.report") this.#writes.push(`report ${query!["name"]} ${JSON.stringify(body)}`);
+        else this.#write(body as { name: string; instances?: InstanceConfig[] }[]);
+      },
       signal: new AbortController().signal,
       clock: this.clock,
       logger: { ...NO_LOGGER, warn },
@@ -107,6 +110,19 @@ test("an agent writes only the difference from its files, also after its restart
   expect(await machine.start()).toEqual(["set changed", "remove gone"]);
   machine.cluster = "restored";
   expect(await machine.reload()).toEqual(["set same", "set changed"]);
+});
+
+test("a ttl check gets its first status when it is new, and never over the report of its program", async () => {
+  const machine = new Machine();
+  const web = (check: string, port: number): FileInstance[] => [
+    { ...inFile("a", "web", { port, ...withTtl(check) }), firstReports: [{ check, status: "passing" }] },
+  ];
+  machine.instances = web("one", 1);
+  expect(await machine.start()).toEqual(["set web", 'report web {"check":"one","status":"passing"}']);
+  machine.instances = web("one", 2);
+  expect(await machine.start()).toEqual(["set web"]);
+  machine.instances = web("two", 2);
+  expect(await machine.reload()).toEqual(["set web", 'report web {"check":"two","status":"passing"}']);
 });
 
 test("a file that is invalid or refused changes and removes nothing, and neither does an unreadable directory", async () => {

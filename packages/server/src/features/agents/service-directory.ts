@@ -169,20 +169,20 @@ export class ServiceDirectory {
     const removals = changes.filter((one) => "remove" in one);
     for (const file of new Set(sets.flatMap(({ files }) => files))) {
       const due = sets.filter((change) => change.files.includes(file) && isDue(change));
-      if (due.length > 0)
-        await attempt(
-          file,
-          due,
-          write(
-            "service.setMany",
-            due.map(({ set }) => set),
-          ),
-        );
+      if (due.length > 0) await attempt(file, due, this.#register(due));
     }
     for (const change of removals) {
       if (isDue(change)) await attempt(change.files[0]!, [change], write("instance.deleteMany", [change.remove]));
     }
     return [sets.filter(({ isDone }) => isDone).length, removals.filter(({ isDone }) => isDone).length];
+  }
+
+  async #register(changes: readonly (Change & { readonly set: ServiceSpec })[]): Promise<void> {
+    const { write } = this.#parts;
+    await write("service.setMany", changes.map(({ set }) => set));
+    for (const { set, reports = [] } of changes) {
+      for (const report of reports) await write("check.report", report, { name: set.name, id: set.instances[0]!.id });
+    }
   }
 
   #warn(message: string, fields: LogFields): void {

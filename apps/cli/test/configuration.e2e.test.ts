@@ -149,7 +149,7 @@ describe("kv import of a directory", () => {
     ['{"renamed":"7"}', "has flags for renamed, but no file has that key"],
     ['{"same":7}', "flags of same"],
     ["[]", "a JSON object"],
-    ["{", "a JSON object"],
+    ["{", "invalid JSON in line 1"],
   ])("refuses the flags %s", async (flags, text) => {
     expect(await prune(directoryWith({ same: "2", env: "", ".dister-flags": flags }))).toBe(2);
     expect([io.err, await stored()]).toEqual([expect.stringContaining(text), KEYS]);

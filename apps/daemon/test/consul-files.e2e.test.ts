@@ -119,7 +119,9 @@ test.skipIf(!HAS_CONSUL)(
     await cluster.ready();
 
     const probes = async () =>
-      Object.values<Tree>((await registered(consul.url)).checks).filter(({ CheckID, Name }) => /^service:/.test(String(CheckID)) && Name !== "alive");
+      Object.values<Tree>((await registered(consul.url)).checks).filter(
+        ({ CheckID, Name }) => /^service:/.test(String(CheckID)) && Name !== "alive",
+      );
     await expect.poll(async () => new Set((await probes()).map(({ Status }) => Status))).toEqual(new Set(["passing"]));
     const expected = await registered(consul.url);
     expect(Object.keys(expected.services)).toHaveLength(names.length);

@@ -253,7 +253,11 @@ function addTransfer(kv: Command, session: Session): void {
     .description(
       "Show how a directory or an export differs from the stored keys, and write the changes; safe to repeat",
     )
-    .argument("[path]", "Directory with one file per key, file from kv export, or - for standard input", "-")
+    .argument(
+      "[path]",
+      "Directory with one file per key, file from kv export or consul kv export, or - for standard input",
+      "-",
+    )
     .option("--prefix <prefix>", "Key prefix: put before each path of a directory, or used to filter an export")
     .option("--prune", "Remove keys under the prefix that are not in the source, except keys with a lease")
     .option("--dry-run", "Only show the difference")

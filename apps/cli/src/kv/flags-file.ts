@@ -2,8 +2,9 @@
 // name of the key, without the prefix.
 
 import type { Value } from "@dister/client";
-import { readJson } from "../terminal/json-text.ts";
-import { assertNoRepeatedKey, invalidInput } from "./value.ts";
+import { parseJsonFile } from "@dister/model/json";
+import { decodeText } from "@dister/model/text";
+import { invalidInput } from "./value.ts";
 
 export const FLAGS_FILE = ".dister-flags";
 
@@ -14,12 +15,9 @@ export function flagsText(flags: ReadonlyMap<string, string>): string {
 /** @throws DisterError `DISTER_ERR_INVALID`. */
 export async function parseFlags(path: string, contents: Value): Promise<Map<string, string>> {
   const { FlagsSchema, parseOrThrow } = await import("@dister/types/internal/schemas");
-  const text = Buffer.from(contents).toString();
-  const read = readJson(text);
-  const json = "error" in read ? undefined : read.value;
+  const json = parseJsonFile(decodeText(Buffer.from(contents), path), path);
   if (typeof json !== "object" || json === null || Array.isArray(json))
     throw invalidInput("file", path, 'a JSON object such as {"color":"7"}');
-  assertNoRepeatedKey(path, text);
   const flags = new Map<string, string>();
   for (const [name, value] of Object.entries(json))
     flags.set(name, parseOrThrow(FlagsSchema, value, `flags of ${name} in ${path}`));

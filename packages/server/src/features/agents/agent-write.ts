@@ -5,7 +5,11 @@ import { CallAccount } from "../../dispatch/call-account.ts";
 import type { Dispatcher } from "../../dispatch/dispatcher.ts";
 
 /** Runs an operation of the API with the token of the agent. @throws DisterError if the reply is an error. */
-export type AgentWrite = (operation: "service.setMany" | "instance.deleteMany" | "check.report", body: unknown, query?: Readonly<Record<string, string>>) => Promise<void>;
+export type AgentWrite = (
+  operation: "service.setMany" | "instance.deleteMany" | "check.report",
+  body: unknown,
+  query?: Readonly<Record<string, string>>,
+) => Promise<void>;
 
 /**
  * Returns the function with which this node's agent registers and removes instances. Its writes are handled like API requests

@@ -179,7 +179,10 @@ export class ServiceDirectory {
 
   async #register(changes: readonly (Change & { readonly set: ServiceSpec })[]): Promise<void> {
     const { write } = this.#parts;
-    await write("service.setMany", changes.map(({ set }) => set));
+    await write(
+      "service.setMany",
+      changes.map(({ set }) => set),
+    );
     for (const { set, reports = [] } of changes) {
       for (const report of reports) await write("check.report", report, { name: set.name, id: set.instances[0]!.id });
     }

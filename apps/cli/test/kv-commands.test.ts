@@ -246,19 +246,19 @@ describe("kv import", () => {
   });
 
   test.each([
-    ["{", "invalid line 3: got invalid JSON ("],
+    ["{", "keys: invalid JSON in line 3"],
     ["[1]", "invalid line 3: got another JSON value"],
     ['{"key":"b"}', "invalid value (line 3): got nothing, expected string"],
     ['{"key":"\\u0000","value":""}', 'invalid key (line 3): got "\\u0000", expected 1 to 1024 bytes'],
     ['{"key":"b","value":"","codec":"x"}', 'invalid line 3: got the field "codec"'],
     ['{"key":"b","value":"?","encoding":"base64"}', "invalid value (line 3): got [redacted], expected base64"],
     ['{"key":"b","value":"?","encoding":"hex"}', 'invalid encoding (line 3): got "hex", expected base64'],
-    [Buffer.of(0xff), "invalid line 3: got invalid JSON (other bytes than UTF-8)"],
+    [Buffer.of(0xff), "keys: it is not text in UTF-8"],
   ])("writes nothing if a line is %s", async (line, text) => {
     const file = join(directory, "keys");
     writeFileSync(file, Buffer.concat([Buffer.from(`${valid}\n`), Buffer.from(line)]));
     expect(await dister("kv", "import", file)).toBe(2);
-    expect(io.err).toContain(`ERROR: ${text}`);
+    expect(io.err).toContain(text);
     expect(api.requests).toEqual([]);
   });
 
@@ -286,7 +286,7 @@ describe("txn", () => {
   test("rejects invalid JSON and sends no request", async () => {
     io.stdin = input('{"compare":');
     expect(await dister("txn")).toBe(2);
-    expect(io.err).toBe("ERROR: invalid transaction: got invalid JSON (unexpected end), expected a JSON object\n");
+    expect(io.err).toBe("ERROR: cannot use standard input: invalid JSON in line 1, column 12: value expected\n");
     expect(api.requests).toEqual([]);
   });
 });

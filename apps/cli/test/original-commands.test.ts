@@ -353,7 +353,7 @@ describe("addservice and delservice", () => {
 
   test("addservice reports the name of an invalid file", async () => {
     const file = join(directory, "bad.json");
-    for (const text of ["{ // comment\n}", "17"]) {
+    for (const text of ["{ // comment }", "17"]) {
       await writeFile(file, text);
       expect(await dister("addservice", file)).toBe(1);
       expect(io.err).toContain(`ERROR: cannot use ${file}: `);
@@ -366,7 +366,7 @@ describe("addservice and delservice", () => {
     const file = join(directory, "bad.json");
     await writeFile(file, '{"name":"db",\n"node":[{"pass": hunter2}]}');
     expect(await dister("addservice", file)).toBe(1);
-    expect(io.err).toBe(`ERROR: cannot use ${file}: invalid JSON: line 2, column 18\n`);
+    expect(io.err).toBe(`ERROR: cannot use ${file}: invalid JSON in line 2, column 18: invalid symbol\n`);
   });
 
   test("delservice sends a list of names", async () => {

@@ -17,17 +17,7 @@ export interface DeployFile {
 
 const FILE_CHARS_MAX = 65_536;
 /** Names that belong on the command line of `dister run`, because they describe one machine. */
-const OF_THE_MACHINE = [
-  "user",
-  "listen",
-  "host",
-  "trust-proxy",
-  "base-dir",
-  "state-dir",
-  "pass-token",
-  "tag",
-  "weight",
-];
+const OF_THE_MACHINE = ["user", "listen", "trust-proxy", "base-dir", "state-dir", "pass-token", "tag", "weight"];
 const NO_STRATEGY = `say whether two copies of your program may run at once. Add one of these lines:
   strategy: recreate  # never: it migrates its own data, or has files for only one process. Only you can roll back
   strategy: rolling   # for seconds: its state is in a database, and old code must not stay
@@ -190,8 +180,8 @@ function offsetOf(document: Document, path: readonly PropertyKey[]): number {
 function unknownText(name: string, isAtTop: boolean): string {
   const shared = Object.keys(SHARED_SETTINGS).map(writtenName);
   const ofProcess = ["command", ...Object.keys(PROCESS_SETTINGS).map(writtenName)];
-  if (isAtTop && /^hosts?$/i.test(name))
-    return `there is no setting "${name}". The machines that commands reach are in hosts`;
+  if (name === "host")
+    return 'there is no setting "host". Name the machines for SSH in hosts, or give an address to "dister run" as --host';
   if (OF_THE_MACHINE.includes(name)) return `${name} belongs to a machine. Give it to "dister run" as --${name}`;
   if (isAtTop && ofProcess.includes(name)) return `${name} belongs to a process type, below processes`;
   if (!isAtTop && shared.includes(name)) return `${name} belongs at the top of the file`;

@@ -392,7 +392,6 @@ describe("after any commands", () => {
   const services = few(
     fc.record({
       name,
-      type: fc.constant("tcp"),
       instances: instances.map((all) => all.map((one) => ({ ...someNode(1), ...one }))),
     }),
   );

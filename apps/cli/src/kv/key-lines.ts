@@ -21,14 +21,15 @@ export async function* readLines(path: string, stdin: Io["stdin"]): AsyncGenerat
   const file = fileName(path);
   const lines = textLines(inputAt(path, stdin), file);
   let line = 0;
+  let isFirst = true;
   for await (const text of lines) {
     line++;
-    if (text.trimStart().startsWith("["))
-      yield* consulKeys([text, ...(await Array.fromAsync(lines))].join("\n"), file, line);
-    else {
-      const content = parseJsonFile(text, file, { firstLine: line, mayBeEmpty: true });
-      if (content !== undefined) yield { ...keyOf(content, `line ${line}`), line };
-    }
+    if (isFirst && text.trimStart().startsWith("["))
+      return yield* consulKeys([text, ...(await Array.fromAsync(lines))].join("\n"), file, line);
+    const content = parseJsonFile(text, file, { firstLine: line, mayBeEmpty: true });
+    if (content === undefined) continue;
+    isFirst = false;
+    yield { ...keyOf(content, `line ${line}`), line };
   }
 }
 

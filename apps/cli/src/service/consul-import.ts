@@ -3,7 +3,7 @@ import type { Connection } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { asDefinitions, serviceFileAt } from "./services.ts";
+import { asDefinitions, readServiceFile } from "./services.ts";
 
 export interface ImportOptions {
   readonly address?: string;
@@ -17,7 +17,8 @@ export async function importConsulServices(
   { stderr }: Pick<Io, "stderr">,
 ): Promise<Reply> {
   const { parseServiceFile, servicesOfFile } = await import("@dister/consul");
-  const { services, omitted } = servicesOfFile(parseServiceFile(await serviceFileAt(file), file), address);
+  const content = await readServiceFile(file, (bytes) => parseServiceFile(bytes, file));
+  const { services, omitted } = servicesOfFile(content, address);
   for (const line of omitted) stderr.write(`not imported: ${printable(line)}\n`);
   if (!dryRun) await client.services.register(asDefinitions(services), write);
   return indented(services.map((service) => ({ ...service, instances: service.instances.map(redactInstance) })));

@@ -11,10 +11,9 @@ import { withoutField } from "@dister/client/internal";
 import { parseJsonFile } from "@dister/model/json";
 import { fromOriginal, originalService } from "@dister/model/original-names";
 import { commandLine, decodeText, invalidFile } from "@dister/model/text";
-import { DisterError } from "@dister/types";
+import { DisterError, isDisterError } from "@dister/types";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
-import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError, usageError } from "../terminal/failure.ts";
+import { refused, usageError } from "../terminal/failure.ts";
 import { done, indented, type Reply, removed, withMetadataText } from "../terminal/output.ts";
 
 /** All services as the legacy command `services` prints them. */
@@ -89,20 +88,26 @@ export async function removeServices(client: Client, names: readonly string[], o
 export async function servicesIn(path = ""): Promise<ServiceDefinition | readonly ServiceDefinition[]> {
   if (path.endsWith(".hcl"))
     throw usageError(`HCL is a format of Consul. Use "${commandLine("service import", path)}"`);
-  const services = parseJsonFile(decodeText(await serviceFileAt(path), path), path, { isLoose: true });
-  if (typeof services !== "object" || services === null)
+  return await readServiceFile(path, (bytes) => {
+    const services = parseJsonFile(decodeText(bytes, path), path, { isLoose: true });
+    if (typeof services === "object" && services !== null) return asDefinitions(services);
     throw invalidFile(path, "expected a service or a list of services");
-  return asDefinitions(services);
+  });
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` for a missing path, and for an unreadable file. */
-export async function serviceFileAt(path: string): Promise<Uint8Array> {
+/** @throws DisterError `DISTER_ERR_INVALID` for a missing path, an unreadable file, and an error of `parse`. */
+export async function readServiceFile<Content>(path: string, parse: (bytes: Uint8Array) => Content): Promise<Content> {
   if (path === "") throw usageError("please specify the service config file path");
   if (path === "-") throw usageError("services cannot be read from -. Give the path of a file");
-  return readFile(path).catch(({ code, message }: NodeJS.ErrnoException) => {
-    if (code !== "ENOENT") throw invalidFile(path, message);
-    throw new CommandError("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
-  });
+  try {
+    return parse(await readFile(path));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT") throw refused("service config file does not exist");
+    // Without a field, the error is no wrong usage, and has the exit code of a refused registration.
+    const text = isDisterError(error) ? message : invalidFile(path, message).message;
+    throw new DisterError("DISTER_ERR_INVALID", {}, { message: text });
+  }
 }
 
 /**

@@ -63,7 +63,9 @@ function configurationOf(root: Fields, nodeOf: NodeOf): ServiceFile {
     assertKnownFields(fields, "check");
     const id = fields.text("ID") ?? fields.text("Name");
     if (id === undefined) throw fields.invalid("name", "a text");
-    const check = at(fields.path, () => checkDefinitionOf(fields, id));
+    const definition = at(fields.path, () => checkDefinitionOf(fields, id));
+    // Only a check inside of a service is named after that service.
+    const check = { ...definition, check: { ...definition.check, name: fields.text("Name") ?? "" } };
     return { target: fields.text("ServiceID") ?? "", path: fields.path, check };
   });
   return { targets, checks, omitted: root.unread() };

@@ -17,7 +17,7 @@ test.each([
 });
 
 test.each([
-  ['{"A":"secret"', "malformed JSON"],
+  ['{"A":"secret"', "invalid JSON in line 1"],
   ['["secret"]', "names of variables"],
   ['{"secret A":1}', "names of variables"],
   ['{"A":{"secret":1}}', "A must be a string"],

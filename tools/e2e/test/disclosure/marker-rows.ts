@@ -71,7 +71,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "env import": [
     changes("echo DB=$PLAIN$N | dister env import tmp $FLAG"),
     "echo VAULT=$SEALED | dister env import shop --secret VAULT --soak 0",
-    fails(`echo '{"DB":'$PLAIN | dister env import tmp`, /malformed JSON/),
+    fails(`echo '{"DB":'$PLAIN | dister env import tmp`, /invalid JSON/),
     fails("echo $PLAIN | dister env import tmp", /line 1/),
     fails('dister env import tmp "A=1\nDB=$PLAIN"', /cannot read the file/),
   ],

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer, get } from "node:http";
+import { createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -289,14 +289,15 @@ test("kv export of several pages shows one moment, although keys change meanwhil
     { op: "delete", key: "m/3400" },
   ];
   // The proxy changes the keys before it asks for a later page.
-  await using proxy = createServer(async (incoming, response) => {
+  const forward = async (incoming: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (incoming.url!.includes("after=")) await client.txn({ then });
     const forwarded = get(url + incoming.url, (reply) =>
       reply.pipe(response.writeHead(reply.statusCode!, reply.headers)),
     );
     forwarded.on("error", () => response.destroy());
     response.on("close", () => forwarded.destroy());
-  }).listen(0, "127.0.0.1");
+  };
+  await using proxy = createServer((incoming, response) => void forward(incoming, response)).listen(0, "127.0.0.1");
   await once(proxy, "listening");
   io.env["DISTER_URL"] = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   expect(await kv("export", "--prefix", "m/")).toBe(0);

@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -82,12 +82,13 @@ function writeFiles(directory: string, web: string): string[] {
 /** Starts the target of the HTTP checks, which keeps the last request of each agent for each path. */
 async function startWeb() {
   const requests = { consul: {}, dister: {} };
-  const server = createServer(async (request, response) => {
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { method, url, headers } = request;
     const sent = { method, probe: headers["x-probe"], body: await text(request) };
     Reflect.set(requests[headers["user-agent"]!.startsWith("Consul") ? "consul" : "dister"], url!, sent);
     response.end();
-  });
+  };
+  const server = createServer((request, response) => void answer(request, response));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests };

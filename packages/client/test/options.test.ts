@@ -118,7 +118,8 @@ test("the methods of a namespace reject an argument after their options", async 
 });
 
 test("a method can be the callback of map, which also passes an index and the array", async () => {
-  expect([{ retries: 0 }, { retries: 1 }].map(client.createFetch)).toHaveLength(2);
-  expect(["a/", "b/"].map(client.namespace)).toHaveLength(2);
-  await Promise.all([connect({ urls: "http://dister.invalid" })].flatMap(({ close }) => ["SIGTERM"].map(close)));
+  expect([{ retries: 0 }, { retries: 1 }].map(client.createFetch.bind(client))).toHaveLength(2);
+  expect(["a/", "b/"].map(client.namespace.bind(client))).toHaveLength(2);
+  const other = connect({ urls: "http://dister.invalid" });
+  await Promise.all(["SIGTERM"].map(other.close.bind(other)));
 });

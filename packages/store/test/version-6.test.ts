@@ -329,7 +329,7 @@ describe("a write with a revision", () => {
 
   describe("of a service", () => {
     const web = (ids: string, more: Partial<ServiceSpec> = {}): ServiceSpec[] => [
-      { name: "web", instances: [...ids].map((id) => instance({ id })), ...more },
+      { name: "web", instances: ids.split("").map((id) => instance({ id })), ...more },
     ];
     const read = { slowStartMs: 1 };
     const later = { slowStartMs: 2 };

@@ -68,10 +68,10 @@ const { body: BODY } = fc.letrec<Record<"body" | "value", readonly [string, unkn
     TEXT.map((one) => [quoted(one), one] as const),
     fc
       .array(tie("value"), { maxLength: 3 })
-      .map((all) => [`[${all.map(([text]) => text)}]`, all.map(([, one]) => one)] as const),
+      .map((all) => [`[${all.map(([text]) => text).join()}]`, all.map(([, one]) => one)] as const),
     fc
       .array(tie("body"), { maxLength: 2 })
-      .map((all) => [`[${all.map(([text]) => `{${text}}`)}]`, all.map(([, one]) => one)] as const),
+      .map((all) => [`[${all.map(([text]) => `{${text}}`).join()}]`, all.map(([, one]) => one)] as const),
   ),
   body: fc
     .tuple(
@@ -88,7 +88,7 @@ test("every value is read as it was written", () =>
   fc.assert(fc.property(BODY, ([text, value]) => void expect(parse(text)).toEqual(value))));
 
 test("a damaged text is read or refused, and never causes another error", () => {
-  const junk = fc.constantFrom(...'{}[]=,"\\$#/*<-.0ax\n', "<<A\n", "\nA\n", "\\U", "\\u00", "\ud800", "");
+  const junk = fc.constantFrom(...'{}[]=,"\\$#/*<-.0ax\n'.split(""), "<<A\n", "\nA\n", "\\U", "\\u00", "\ud800", "");
   const damages = fc.array(fc.tuple(fc.nat(), fc.nat(3), junk), { minLength: 1 });
   const property = fc.property(BODY, damages, ([clean], edits) => {
     const text = edits.reduce((old, [place, cut, added]) => {

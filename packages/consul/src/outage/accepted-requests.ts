@@ -118,7 +118,7 @@ function plainUrl(url: string): string {
 function maintenanceUrl(serviceId: string, reason: string | undefined): string {
   const path = serviceId === "" ? "maintenance" : `service/maintenance/${encodeURIComponent(serviceId)}`;
   const query = new URLSearchParams(reason === undefined ? { enable: "false" } : { enable: "true", reason });
-  return `/v1/agent/${path}?${query}`;
+  return `/v1/agent/${path}?${query.toString()}`;
 }
 
 function serviceIdOf({ route, id }: LocalRequest, body: string): string {

@@ -24,9 +24,10 @@ export function confirmationOf({ services, checks }: Inventory): Confirmation | 
 
 export function confirmationRoutes({ backend, catalog }: RouteParts): Routes {
   return {
-    "PUT agent/dister-confirm": async ({ access, fields, node, joinAgent }) => {
+    "PUT agent/dister-confirm": async (call) => {
+      const { access, node, joinAgent } = call;
       await access.require([{ right: "agent", name: node().name.toLowerCase() }]);
-      const confirmed = new Map((await fields()).objects("Services").map((one) => [one.text("ID"), one]));
+      const confirmed = new Map((await call.fields()).objects("Services").map((one) => [one.text("ID"), one]));
       const agent = await joinAgent();
       await backend.sync("linearizable");
       const isWaiting = ({ instance }: Entry): boolean =>

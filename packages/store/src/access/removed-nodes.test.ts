@@ -13,6 +13,6 @@ test.each(["abc", "cba", "bac"])(
   (order) => {
     const removed = new RemovedNodes(2);
     for (const name of order) removed.add({ name, tokenId: name, index: name === "a" ? 2 : 1 });
-    expect([..."abc"].filter((name) => removed.has({ name }))).toEqual(["a", "c"]);
+    expect(["a", "b", "c"].filter((name) => removed.has({ name }))).toEqual(["a", "c"]);
   },
 );

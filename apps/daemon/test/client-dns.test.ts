@@ -57,13 +57,13 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-it("DNS of a client node without a token refuses until the role anonymous may read the services", async () => {
+it("DNS of a client node without a token denies a service until the role anonymous may read the services", async () => {
   const { answers } = await startClient(undefined);
-  await answers("web", "EREFUSED");
+  await answers("web", "ENOTFOUND");
   await call("PUT", "/api/v1/roles/anonymous", { rules: ["service:read"] });
   await answers("web", "127.0.0.9 for 5 s");
   await call("DELETE", "/api/v1/roles/anonymous");
-  await answers("web", "EREFUSED");
+  await answers("web", "ENOTFOUND");
 });
 
 it("DNS of a client node follows the services with its token, and answers without a server, marked as stale", async () => {
@@ -72,7 +72,7 @@ it("DNS of a client node follows the services with its token, and answers withou
   const other = await startClient(revoked);
   await other.answers("web", "127.0.0.9 for 5 s");
   await call("DELETE", `/api/v1/tokens/${revoked.id}`);
-  await other.answers("web", "EREFUSED");
+  await other.answers("web", "ENOTFOUND");
 
   await answers("consul", "127.0.0.1 for 5 s");
   await answers("db", "ENOTFOUND");
@@ -86,5 +86,5 @@ it("DNS of a client node follows the services with its token, and answers withou
   await server.stop();
   await answers("web", "127.0.0.9 for 0 s");
   await answers("db", "ESERVFAIL");
-  await other.answers("web", "EREFUSED");
+  await other.answers("web", "ENOTFOUND");
 });

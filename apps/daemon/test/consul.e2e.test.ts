@@ -217,7 +217,7 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   const admin = consul(0, header);
   const team = consul(0, { "x-consul-token": token.secret });
 
-  expect(await resolve(0, "a.service.consul")).toBe("EREFUSED");
+  expect(await resolve(0, "a.service.consul")).toBe("ENOTFOUND");
   expect((await consul(0)("GET agent/self")).status).toBe(403);
   for (const call of [consul(0), ignored]) expect((await call("GET status/peers")).json).toHaveLength(1);
   expect((await ignored("GET catalog/services")).status).toBe(403);

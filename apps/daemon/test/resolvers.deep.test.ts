@@ -33,8 +33,8 @@ async function newMachine() {
   const directory = mkdtempSync(join(tmpdir(), "dister-resolvers-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, "resolv.conf");
-  const useResolver = (address: string) =>
-    writeFileSync(file, `nameserver ${address}\noptions timeout:20 attempts:1\n`);
+  const useResolver = (address: string, search = ".") =>
+    writeFileSync(file, `nameserver ${address}\nsearch ${search}\noptions timeout:20 attempts:1\n`);
   useResolver(CALLER);
   const boot = `mount --bind ${file} /etc/resolv.conf; ip link set lo up; echo booted; exec sleep infinity`;
   const keeper = start([...UNSHARE, "sh", "-ec", boot]);
@@ -168,4 +168,12 @@ test.skipIf(!canRun).each([
   await expectAnswerAt(floating);
   await node.run(`ip address del ${floating}/32 dev eth0`);
   await expect.poll(sockets).not.toContain(`${floating}:53`);
+});
+
+test.skipIf(!canRun)("in a cluster with tokens, glibc finds a host behind our domain in its search list", async () => {
+  const { node, caller, register } = await open();
+  await register("web", { "10.77.0.21": 1 });
+  await node.run("curl --silent --fail --noproxy '*' -X POST http://127.0.0.1:4168/api/v1/tokens/bootstrap");
+  caller.useResolver(CALLER, "service.dister node.dister sound.invalid");
+  for (const name of ["mail", "web"]) expect(await caller.run(`getent ahosts ${name}`)).toMatch(/^10\.77\.0\.50 /);
 });

@@ -13,6 +13,8 @@ export class CatalogIndex {
   readonly #endpoints = new ServiceCache<Endpoints>(({ size }) => size);
   readonly #stopListening: readonly (() => void)[];
   #nodes: CatalogNodes | undefined;
+  /** The names above those of `#nodes`. They are collected at the first question for a missing node. */
+  #aboveNodes: ReadonlySet<string> | undefined;
 
   constructor(state: DnsCatalog["state"], members: Backend["members"]) {
     this.#source = { state, members };
@@ -61,13 +63,30 @@ export class CatalogIndex {
 
   nodes(): CatalogNodes {
     const nodes = CatalogNodes.of(this.#source, this.#nodes);
-    if (nodes !== this.#nodes) this.#endpoints.clear();
+    if (nodes === this.#nodes) return nodes;
+    this.#endpoints.clear();
+    this.#aboveNodes = undefined;
     this.#nodes = nodes;
     return nodes;
+  }
+
+  /** Whether a node has a DNS name below this one, as `a.test` is below `test`. @param name - in lower case. */
+  hasNodeBelow(name: string): boolean {
+    // This call forgets the names if the nodes have changed.
+    this.nodes();
+    const { state, members } = this.#source;
+    this.#aboveNodes ??= new Set([...state.machines(), ...members()].flatMap((one) => namesAbove(one.name)));
+    return this.#aboveNodes.has(name);
   }
 
   stop(): void {
     this.#services.stop();
     for (const stop of this.#stopListening) stop();
   }
+}
+
+/** Returns `b.c` and `c` for `a.B.c`. */
+function namesAbove(name: string): string[] {
+  const labels = name.toLowerCase().split(".").slice(1);
+  return labels.map((_label, at) => labels.slice(at).join("."));
 }

@@ -118,7 +118,7 @@ export class DnsServer {
     const udpBytesMax = this.#options.udpBytesMax || (isLocal ? LOOPBACK_UDP_BYTES : LIMITS.dnsUdpBytesMax);
     const bytesMax = transport === "tcp" ? TCP_BYTES : udpBytesOf(query, udpBytesMax);
     const replyWith = (content: Parameters<typeof encodeReply>[1], allowed = bytesMax): Buffer => {
-      const reply = encodeReply(query, content, allowed);
+      const reply = encodeReply(query, content, { transport, bytesMax: allowed });
       this.#components.onAnswer?.(transport, RCODE_NAMES[content.rcode]!, (this.#clock.nowMs() - startMs) / 1_000);
       return reply;
     };

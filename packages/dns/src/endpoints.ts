@@ -88,6 +88,8 @@ export class Endpoints {
   #all = new Tiers();
   /** The cached endpoints for each tag, oldest first. */
   readonly #byTag = new Map<string, Tiers>();
+  /** The number of endpoints for each tag that contains a dot. */
+  readonly #dottedTags = new Map<string, number>();
 
   constructor(nodes: CatalogNodes) {
     this.#nodes = nodes;
@@ -114,6 +116,7 @@ export class Endpoints {
     this.#all = new Tiers();
     this.#consulCount = 0;
     this.#byTag.clear();
+    this.#dottedTags.clear();
     this.#counted.clear();
     for (const instance of service.instances) this.#replace(instance.id, instance);
   }
@@ -125,6 +128,12 @@ export class Endpoints {
   select(tag: string | undefined): Selection {
     const { healthy, lastResorts } = tag === undefined ? this.#all : (this.#byTag.get(tag) ?? this.#addTag(tag));
     return healthy.hosts.size === 0 && lastResorts.hosts.size > 0 ? lastResorts : healthy;
+  }
+
+  /** Whether an endpoint has a tag that is a DNS name below this one, as `v1.2` is below `2`. @param tag - in lower case. */
+  hasTagBelow(tag: string): boolean {
+    const ending = `.${tag}`;
+    return this.#dottedTags.keys().some((one) => one.endsWith(ending));
   }
 
   /**
@@ -163,6 +172,12 @@ export class Endpoints {
   #count(endpoint: Endpoint, step: 1 | -1): void {
     this.#all.count(endpoint, step);
     for (const [tag, selection] of this.#byTag) if (endpoint.tags.includes(tag)) selection.count(endpoint, step);
+    for (const tag of endpoint.tags) {
+      if (!tag.includes(".")) continue;
+      const count = (this.#dottedTags.get(tag) ?? 0) + step;
+      if (count === 0) this.#dottedTags.delete(tag);
+      else this.#dottedTags.set(tag, count);
+    }
   }
 
   #endpointOf(instance: ServiceInstance): Endpoint | undefined {

@@ -13,6 +13,8 @@ const UDP_BYTES = 512;
 export const TCP_BYTES = 65_535;
 /** The extended error "Stale Answer" (RFC 8914 §4.4). */
 const STALE_ANSWER = { code: 15, data: Buffer.of(0, 3) };
+/** The extended error "Prohibited" (RFC 8914 §4.19). */
+const PROHIBITED = { code: 15, data: Buffer.of(0, 18) };
 
 export interface Query {
   readonly id: number;
@@ -37,6 +39,8 @@ export interface Resolution {
   readonly soa?: Answer;
   /** True if the answers may be outdated. The reply then marks them as stale, and resolvers must not cache them. */
   readonly isStale?: boolean;
+  /** True if the name is denied because the asker may not read it. */
+  readonly isProhibited?: boolean;
 }
 
 /**
@@ -73,11 +77,14 @@ export function udpBytesOf({ edns }: Query, limit: number): number {
   return Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), limit);
 }
 
-/** Encodes a DNS reply with as many answers as fit into `bytesMax`. If some do not fit, it sets the truncation flag (TC). */
+/**
+ * Encodes a DNS reply with as many answers as fit into `bytesMax`. If some do not fit, a reply over UDP gets the truncation flag
+ * (TC). A reply over TCP does not, because no transport has more room, and nginx would discard the reply.
+ */
 export function encodeReply(
   { id, flags, question, edns }: Query,
-  { rcode, items = [], soa, isStale }: Resolution,
-  bytesMax: number,
+  { rcode, items = [], soa, isStale, isProhibited }: Resolution,
+  { transport, bytesMax }: { readonly transport: "udp" | "tcp"; readonly bytesMax: number },
 ): Buffer {
   const questions = question === undefined ? [] : [question];
   const opt = edns
@@ -87,7 +94,9 @@ export function encodeReply(
           name: ".",
           udpPayloadSize: QUERY_BYTES_MAX,
           extendedRcode: rcode >> 4,
-          options: isStale ? [STALE_ANSWER] : [],
+          // A reply repeats the DO bit of its query, also from a zone without signatures (RFC 3225 §3).
+          flags: edns.flags & packet.DNSSEC_OK,
+          options: [...(isStale ? [STALE_ANSWER] : []), ...(isProhibited ? [PROHIBITED] : [])],
         } as OptAnswer,
       ]
     : [];
@@ -107,7 +116,7 @@ export function encodeReply(
     flags:
       (flags & (OPCODE_BITS | packet.RECURSION_DESIRED)) |
       (isAuthoritative ? packet.AUTHORITATIVE_ANSWER : 0) |
-      (left < 0 ? packet.TRUNCATED_RESPONSE : 0) |
+      (left < 0 && transport === "udp" ? packet.TRUNCATED_RESPONSE : 0) |
       (rcode & 0xf),
     questions,
     answers: isStale ? answers.map(uncached) : answers,

@@ -57,6 +57,7 @@ function meaningOf(labels: readonly string[]): Meaning {
     case "addr":
       return { type: "addr", hex: subject.replace(/-\d+$/, "") };
     default:
-      return { type: "missing" };
+      // `eu._tcp` is the name above `_db.eu._tcp`.
+      return { type: labels.at(-1)!.startsWith("_") ? "branch" : "missing" };
   }
 }

@@ -54,6 +54,8 @@ interface NamedHosts {
 type Found = Resolution & { readonly named?: NamedHosts };
 
 const MISSING: Resolution = { rcode: RCODE.nxDomain };
+/** The answer for a name that the asker may not read. REFUSED would make glibc give up the other domains of its search list. */
+const PROHIBITED: Resolution = { rcode: RCODE.nxDomain, isProhibited: true };
 const REFUSED: Resolution = { rcode: RCODE.refused };
 /** The most aliases that are followed for one question, across all of its answers. */
 const ALIASES_MAX = 8;
@@ -199,7 +201,7 @@ export class Zone {
       { name, type, domain, datacenter: this.#options.datacenter, ttl: 0 },
       catalog,
     );
-    return resolution === REFUSED ? resolution : { ...resolution, soa };
+    return { ...resolution, soa };
   }
 
   #below(parsed: ZoneName, asked: Asked, catalog: DnsCatalog): Found {
@@ -210,8 +212,11 @@ export class Zone {
         const own = this.#backend.members().find(({ id }) => id === this.#backend.self);
         return this.#host(hostOf(own?.address.host ?? ""), asked);
       }
-      case "service":
-        return this.#service(parsed, asked, catalog);
+      case "service": {
+        const resolution = this.#service(parsed, asked, catalog);
+        // `eu._tcp.service` reads as a tag of the service `_tcp`, but is also the name above `_db.eu._tcp.service`.
+        return resolution.rcode === RCODE.nxDomain && parsed.name.startsWith("_") ? found([]) : resolution;
+      }
       case "node":
         return this.#node(parsed.name, asked, catalog);
       case "addr":
@@ -224,20 +229,21 @@ export class Zone {
   #service({ name, tag }: ZoneName & { type: "service" }, question: Asked, catalog: DnsCatalog): Found {
     const index = this.#indexOf(catalog);
     const service = index.service(name);
-    if (!isPublic(catalog, service?.name ?? name)) return REFUSED;
+    if (!isPublic(catalog, service?.name ?? name)) return PROHIBITED;
     if (service === undefined && name !== SERVERS_SERVICE) return MISSING;
     const ofService = service === undefined ? index.servers() : index.endpointsOf(service);
     const { endpoints, hosts } = ofService.select(tag);
-    if (endpoints.first === undefined) return MISSING;
+    if (endpoints.first === undefined) return tag !== undefined && ofService.hasTagBelow(tag) ? found([]) : MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
     if (asked.type !== "SRV") return this.#hosts(hosts, asked, name);
     return found(serviceItems(endpoints, asked, (one) => ofService.recordWeight(one, this.#options.plainWeights)));
   }
 
   #node(name: string, asked: Asked, catalog: DnsCatalog): Found {
-    if (!isPublic(catalog, NODES_SCOPE)) return REFUSED;
-    const node = this.#indexOf(catalog).nodes().get(name);
-    if (node === undefined) return MISSING;
+    if (!isPublic(catalog, NODES_SCOPE)) return PROHIBITED;
+    const index = this.#indexOf(catalog);
+    const node = index.nodes().get(name);
+    if (node === undefined) return index.hasNodeBelow(name) ? found([]) : MISSING;
     const { items = [], named } = this.#host(hostOf(node.address), asked);
     const resolution = found([...items, ...textItems(node.machine?.meta ?? {}, asked)]);
     return named === undefined || asked.type === "ANY" ? resolution : { ...resolution, named };

@@ -77,6 +77,7 @@ const SERVICES = [
 ];
 const MACHINES = [
   { name: "off", address: "127.0.0.6", aliases: [], mode: "active", meta: { rack: "r".repeat(300) }, modifyIndex: 1 },
+  { name: "a.B.test", address: "127.0.0.10", aliases: [], mode: "active", meta: {}, modifyIndex: 1 },
 ] as const;
 const MEMBERS = [
   { id: "1", name: "N1", role: ROLE.server, voter: true, address: { host: "127.0.0.1", ports: DEFAULT_PORTS } },
@@ -168,13 +169,68 @@ test.each<[string, string, unknown[]]>([
   ["A down.service.consul", "NXDOMAIN", []],
   ["A other.web.service.consul", "NXDOMAIN", []],
   ["A web.service.dc2.consul", "NXDOMAIN", []],
-  ["A secret.service.consul", "REFUSED", []],
+  ["A secret.service.consul", "NXDOMAIN", []],
   ["PTR 8.0.0.127.in-addr.arpa", "REFUSED", []],
   ["A web.service.notconsul", "REFUSED", []],
   ["AXFR consul", "REFUSED", []],
 ])("the question %s gets %s", async (line, rcode, data) => {
   const authorities = data.length === 0 && rcode !== "REFUSED" ? [{ type: "SOA", ttl: 0 }] : [];
   expect(await ask(open(), line)).toMatchObject({ id: 7, rcode, data, authorities, flag_aa: rcode !== "REFUSED" });
+});
+
+test.each([
+  "a.b.test.node.consul",
+  "a.b.test.node.dc1.dister",
+  "v1.2.web.service.consul",
+  "_web._tcp.service.dc1.consul",
+  "_db.eu._tcp.consul",
+  "_db.eu._tcp.service.consul",
+  "7f000009.addr.dc1.consul",
+])("%s has an address, so no name above it is denied (RFC 8020)", async (name) => {
+  const server = open();
+  expect((await ask(server, `A ${name}`)).data).not.toEqual([]);
+  const labels = name.split(".");
+  for (const at of labels.keys()) {
+    const above = labels.slice(at).join(".");
+    expect((await ask(server, `A ${above}`)).rcode, above).toBe("NOERROR");
+  }
+});
+
+test.each(["est.node.consul", "a.b.node.consul", "1.2.web.service.consul", "2.down.service.consul"])(
+  "%s has no name below it, and is denied",
+  async (name) => {
+    expect((await ask(open(), `A ${name}`)).rcode).toBe("NXDOMAIN");
+  },
+);
+
+test.each([
+  ["secret.service.consul", [18]],
+  ["tag.secret.service.consul", [18]],
+  ["_secret._tcp.consul", [18]],
+  ["none.service.consul", []],
+])("the denial of %s has the extended errors %j", async (name, codes) => {
+  const { rcode, additionals } = await ask(open(), `A ${name}`, {});
+  const { options } = additionals![0] as packet.OptAnswer;
+  expect(rcode).toBe("NXDOMAIN");
+  expect(options.map(({ data }) => data!.readUInt16BE())).toEqual(codes);
+});
+
+test.each(["A web.service.consul", "A none.service.consul", "A other.invalid"])(
+  "the reply to %s repeats the DO bit (RFC 3225)",
+  async (line) => {
+    expect((await ask(open(), line, { flags: packet.DNSSEC_OK })).additionals).toMatchObject([{ flag_do: true }]);
+    expect((await ask(open(), line, { flags: 1 })).additionals).toMatchObject([{ flags: 0 }]);
+  },
+);
+
+test("a reply over TCP that lacks records is not marked as truncated, because nginx would discard it", async () => {
+  const instances = Array.from({ length: 2_000 }, (_, n) => ({ host: "127.0.0.2", port: n + 1 }));
+  const huge = service("huge", instances);
+  const server = open({}, undefined, undefined, { services: () => [huge], service: () => huge });
+  const reply = packet.decode((await server.answer(packet.encode(queryOf("SRV huge.service.consul")), "tcp"))!);
+  expect(reply.answers!.length).toBeGreaterThan(500);
+  expect(reply.answers!.length).toBeLessThan(instances.length);
+  expect(reply.flag_tc).toBe(false);
 });
 
 test.each([

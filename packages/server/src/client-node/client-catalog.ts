@@ -124,8 +124,11 @@ export class ClientCatalog {
 function catalogOf(watch: CachedWatch<ServicesCopy>, isStale: boolean): Catalog {
   return {
     state: Object.assign(watch.copy, { appliedLogId: () => watch.logId ?? 0 }),
-    // A watch that has just been evicted is empty.
-    freshness: () => ({ ageMs: watch.ageMs, isStale: isStale || watch.logId === undefined, isBehind: false }),
+    freshness() {
+      // A watch that has just been evicted is empty. So is a denied watch, but its denial is a definite answer.
+      const isEvicted = watch.logId === undefined && watch.denial === undefined;
+      return { ageMs: watch.ageMs, isStale: isStale || isEvicted, isBehind: false };
+    },
     isPublic: () => watch.denial === undefined,
   };
 }

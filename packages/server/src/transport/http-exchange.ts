@@ -16,6 +16,7 @@ import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
 import type { ApiRequest, ErrorReply, Reply, ReplySource } from "../dispatch/request.ts";
 import { type Chunk, Shared } from "../dispatch/shared.ts";
 import { identifyCaller } from "./caller.ts";
+import { errorEvent, isEventSource, isTemporary } from "./event-source.ts";
 import { errorHeaders, JSON_REPLY_TYPE, problemText, REPLY_HEADERS } from "./http-errors.ts";
 import type { HttpListener } from "./http-listener.ts";
 import { reservePayload } from "./large-replies.ts";
@@ -163,7 +164,10 @@ export class HttpExchange implements ApiRequest {
   }
 
   protected sendError(reply: ErrorReply): void {
-    sendError(this.listener, this.response, reply);
+    const isStream = operationNamed(this.operation).stream === "events" && this.#request.method === "GET";
+    if (isStream && isTemporary(reply.status) && isEventSource(this.#request.headers))
+      sendErrorEvent(this.listener, this.response, reply);
+    else sendError(this.listener, this.response, reply);
   }
 
   #json(content: unknown): Chunk | Readable {
@@ -176,7 +180,7 @@ export class HttpExchange implements ApiRequest {
     if (body.code === undefined) this.response.end();
     // A byte stream cannot carry an error, so close the connection. The client detects that the end is missing.
     else if (operationNamed(this.operation).stream === "bytes") this.response.destroy();
-    else this.response.end(`event: error\ndata: ${problemText(status, body)}\n\n`);
+    else this.response.end(errorEvent(status, body));
   }
 }
 
@@ -188,6 +192,12 @@ export function sendError(listener: HttpListener, response: ServerResponse, repl
     headers["connection"] = "close";
   if (json !== undefined) headers["content-type"] = JSON_REPLY_TYPE;
   listener.send(response, status, headers, json === undefined ? problemText(status, body) : JSON.stringify(json));
+}
+
+/** Sends an error as the only event of a stream with the status 200, after which an `EventSource` connects again. */
+function sendErrorEvent(listener: HttpListener, response: ServerResponse, reply: ErrorReply): void {
+  const headers = withSource({ ...EVENT_HEADERS, connection: "close" }, reply);
+  listener.send(response, 200, headers, errorEvent(reply.status, reply.body));
 }
 
 /** Adds the log id and the cluster id of a reply to its headers, in place. */

@@ -9,6 +9,14 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }} has no leader: writes fail"
           description: "`dister status` at any node lists the unreachable voters."
+      # A node that does not answer has no metrics, so no rule about a metric notices this.
+      - alert: DisterClusterDown
+        expr: max by (cluster) (up{job="dister"}) == 0
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: "No node of cluster {{ $labels.cluster }} answers"
+          description: "The servers are down, or Prometheus cannot scrape them: its page of targets shows the error."
       # These two rules cover the list of problems, and the effects of each, such as a service that is down; see
       # docs/reference/problems.md.
       - alert: DisterCriticalProblem
@@ -163,7 +171,7 @@ groups:
           summary: "10 % of the checks on {{ $labels.instance }} start late: failures are detected late"
           description: "Too little CPU, or too many hanging targets: use shorter timeouts or longer intervals."
 
-  # Services, from the job `services` in prometheus.yml.
+  # Services, from the jobs `services` and `prometheus` in prometheus.yml.
   - name: dister-services
     rules:
       - alert: DisterServiceTargetDown

@@ -27,3 +27,8 @@ scrape_configs:
         target_label: __scheme__
       - source_labels: [__meta_dister_service]
         target_label: service
+
+  # Prometheus itself, which counts its failures to update the list of services.
+  - job_name: prometheus
+    static_configs:
+      - targets: ["127.0.0.1:9090"]

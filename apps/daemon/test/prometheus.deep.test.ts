@@ -12,11 +12,13 @@ function configuration(discovery: string, scraped: string): string {
   const replaced = readFileSync(EXAMPLE, "utf8")
     .replaceAll("127.0.0.1:4168", discovery)
     .replace(/"10\.0\.0\.1:4168".*(?=\])/, `"${scraped}"`)
+    // The Prometheus of this test listens on another port.
+    .replace(/^ {2}- job_name: prometheus\n(?: {4}.*\n)+/m, "")
     .replace(/^rule_files:\n.*\n/m, "")
     .replace("scrape_interval: 15s", "scrape_interval: 1s")
     // Also the time limit of Prometheus: a client node without a server answers only after 4 s.
     .replace("refresh_interval: 15s", "refresh_interval: 5s");
-  expect(replaced.match(/10\.0\.0|4168|15s|alerts/g)).toBeNull();
+  expect(replaced.match(/10\.0\.0|4168|9090|15s|alerts/g)).toBeNull();
   return replaced;
 }
 

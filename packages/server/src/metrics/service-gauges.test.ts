@@ -76,7 +76,7 @@ describe("service metrics", () => {
 
   it("include the check latency of each instance in seconds, if known", async () => {
     const text = await exported([web(["a", "b"])], 12.5);
-    expect(exportedValue(text, 'dister_check_latency_seconds{service="web",instance="b"}')).toBe("0.0125");
+    expect(exportedValue(text, 'dister_check_latency_seconds{service="web",instance_id="b"}')).toBe("0.0125");
     expect(await exported([web(["a"])])).not.toContain("dister_check_latency_seconds{");
   });
 
@@ -89,7 +89,7 @@ describe("service metrics", () => {
 
   it("escape special characters in instance ids", async () => {
     const text = await exported([web(['quo"te', "back\\slash", "end\\", "字}=,"])], 1);
-    const label = /instance="((?:[^"\\\n]|\\.)*)"\} 0\.001$/gm;
+    const label = /instance_id="((?:[^"\\\n]|\\.)*)"\} 0\.001$/gm;
     const read = [...text.matchAll(label)].map(([, id]) =>
       id!.replace(/\\(.)/g, (_, char) => (char === "n" ? "\n" : char)),
     );

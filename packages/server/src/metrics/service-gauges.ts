@@ -96,7 +96,8 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
   new Gauge({
     name: "dister_check_latency_seconds",
     help: "Smoothed time of the successful checks of an instance, on the leader. It covers all observers.",
-    labelNames: ["service", "instance"],
+    // Prometheus uses the label `instance` for the node that it has scraped.
+    labelNames: ["service", "instance_id"],
     registers,
     collect() {
       this.reset();
@@ -109,7 +110,7 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
           const ms = latenciesMs?.get(id);
           if (shown === LIMITS.metricInstancesMax) omitted++;
           else if (ms !== undefined) {
-            this.set({ service: service.name, instance: id }, ms / MS_PER_SECOND);
+            this.set({ service: service.name, instance_id: id }, ms / MS_PER_SECOND);
             shown++;
           }
         }

@@ -25,6 +25,16 @@ function rules(): Rules["groups"][number]["rules"][number][] {
   return (parse(readFileSync(ALERTS, "utf8")) as Rules).groups.flatMap((group) => group.rules);
 }
 
+const OTHER_NODE = 'instance="10.0.0.4:4168",cluster="example",job="dister"';
+const CLIENT_NODE = { [`up{${OTHER_NODE}}`]: "1x30", [`dister_raft_has_leader{${OTHER_NODE}}`]: "0x30" };
+
+it("no metric has a label that Prometheus or the example configuration gives to a node", () => {
+  const reference = readFileSync(here("../docs/reference/metrics.md"), "utf8");
+  const metrics = [...reference.matchAll(/^\| `(\w+)` \| (?:gauge|counter|histogram) \|([^|]*)\|/gm)];
+  expect(metrics.length).toBeGreaterThan(50);
+  for (const [, name, labels] of metrics) expect(labels, name).not.toMatch(/`(?:instance|job|cluster)`/);
+});
+
 describe("alerts", () => {
   it("are about metrics that exist", () => {
     const used = rules().flatMap(({ expr }) => expr.match(/dister_\w+/g) ?? []);
@@ -32,6 +42,39 @@ describe("alerts", () => {
     const unknown = used.filter((name) => !reference.includes(`| \`${name.replace(/_(bucket|sum|count)$/, "")}\` |`));
     expect(used.length).toBeGreaterThan(8);
     expect(unknown).toEqual([]);
+  });
+
+  it("use only metrics that a job of the example configuration scrapes", () => {
+    const config = parse(readFileSync(CONFIG, "utf8")) as { scrape_configs: { job_name: string }[] };
+    const jobs = config.scrape_configs.map(({ job_name }) => job_name);
+    for (const { alert, expr } of rules()) {
+      // Each job has the name of the program that it scrapes, which is also the prefix of that program's metrics.
+      const prefixes = expr.matchAll(/\b([a-z]+)_\w+\b(?!\()/g);
+      const needed = [...prefixes, ...expr.matchAll(/job="(\w+)"/g)].map(([, job]) => job);
+      expect(needed, alert).not.toEqual([]);
+      expect(jobs, alert).toEqual(expect.arrayContaining(needed));
+    }
+  });
+
+  it.skipIf(!hasPromtool).each([
+    ["no node answers", {}],
+    ["only a client node answers", CLIENT_NODE],
+  ])("page someone when all servers are down, and %s", async (_, others: Readonly<Record<string, string>>) => {
+    const all = { [`up{${NODE}}`]: "1x8 0x20", [`dister_raft_has_leader{${NODE}}`]: "1x8 stale", ...others };
+    const pages = (time: string, exp_samples: readonly object[]) => ({
+      expr: 'count by (cluster) (ALERTS{alertstate="firing",severity="page"})',
+      eval_time: time,
+      exp_samples,
+    });
+    const scenario = {
+      interval: "15s",
+      input_series: Object.entries(all).map(([series, values]) => ({ series, values })),
+      promql_expr_test: [pages("2m", []), pages("4m", [{ labels: '{cluster="example"}', value: 1 }])],
+    };
+    const file = join(temporary, "outage.test.json");
+    writeFileSync(file, JSON.stringify({ rule_files: [ALERTS], evaluation_interval: "15s", tests: [scenario] }));
+    const outcome = await outcomeOf("promtool", ["test", "rules", file]);
+    expect(outcome).toEqual({ code: 0, output: expect.stringContaining("SUCCESS") });
   });
 
   it.skipIf(!hasPromtool)("and what to scrape are understood by promtool", async () => {
@@ -70,6 +113,7 @@ const all = 'dister_log_append_seconds_bucket{instance="10.0.0.1:4168",le="+Inf"
 /** A node that is well and a service that is well, each 15 s for half an hour. */
 const HEALTHY: Readonly<Record<string, string>> = {
   [`up{${NODE}}`]: "1x120",
+  [`up{${OTHER_NODE}}`]: "1x120",
   [`dister_ready{${NODE}}`]: "1x120",
   [`dister_state_age_seconds{${NODE}}`]: "0.5x120",
   [`dister_raft_has_leader{${NODE}}`]: "1x120",
@@ -104,6 +148,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
 /** What has to be different for each alert; no other one may come with it. */
 const TROUBLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   DisterNoLeader: { [`dister_raft_has_leader{${NODE}}`]: "0x120" },
+  DisterClusterDown: { 'up{instance="10.1.0.1:4168",cluster="other",job="dister"}': "1x117 0x2" },
   DisterNodeDown: { [`up{${NODE}}`]: "0x120" },
   DisterStaleState: { [`dister_state_age_seconds{${NODE}}`]: "0+15x120" },
   DisterNodeNotReady: { [`dister_ready{${NODE}}`]: "0x120" },

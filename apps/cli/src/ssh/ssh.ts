@@ -18,6 +18,18 @@ export const FROM_SSH = "--from-ssh";
 const LIMITS = ["ConnectTimeout=10", "ServerAliveInterval=5", "ServerAliveCountMax=3"];
 /** Whoever controls the SSH user could use a forwarded agent, display, or port. */
 const NO_FORWARDING = ["ForwardAgent=no", "ForwardX11=no", "ClearAllForwardings=yes"];
+/**
+ * Overrides the settings for interactive logins that would replace our command, or take away its input or output. OpenSSH before
+ * 8.7 lacks the last three. `IgnoreUnknown` covers all options, because it replaces the user's own list.
+ */
+const OWN_COMMAND = [
+  "IgnoreUnknown=*",
+  "RemoteCommand=none",
+  "PermitLocalCommand=no",
+  "SessionType=default",
+  "ForkAfterAuthentication=no",
+  "StdinNull=no",
+];
 /** A host that accepts the login, and then hangs, is given up after this time without a pulse. A slow host is awaited. */
 const ANSWER_MS = 20_000;
 const SILENCE = { exitCode: EXIT.unreachable, error: `it has not answered within ${durationText(ANSWER_MS)}` };
@@ -155,7 +167,7 @@ function sshArguments(host: string, args: readonly string[], hasTerminal: boolea
   const [, name = host, port] = /^(.*):(\d+)$/.exec(host) ?? [];
   return [
     ...(hasTerminal ? ["-t", "-o", "LogLevel=ERROR"] : ["-T"]),
-    ...[...LIMITS, ...NO_FORWARDING].flatMap((option) => ["-o", option]),
+    ...[...LIMITS, ...NO_FORWARDING, ...OWN_COMMAND].flatMap((option) => ["-o", option]),
     ...(port === undefined ? [] : ["-p", port]),
     "--",
     name.replace(/[[\]]/g, ""),

@@ -10,7 +10,7 @@ import {
   signBridge,
   signNodeCertificate,
 } from "./sign.ts";
-import { subjectOf } from "./subject.ts";
+import { commonNameOf, subjectOf } from "./subject.ts";
 
 const AUTHORITY_DAYS = 20 * 365;
 /** Every CA is valid from this fixed date, so that a CA created by a server with a wrong clock is still valid for all nodes. */
@@ -66,7 +66,7 @@ export async function issueCredentials(
 function createGeneration(generation: number, { group, wallMs }: Signer): Promise<CertificateAndKey> {
   const { to } = lifetimeOf(AUTHORITY_DAYS, Math.max(wallMs, AUTHORITY_START_MS));
   return createAuthority(
-    `dister CA ${generation} of ${group}`,
+    commonNameOf(`dister CA ${generation} of ${group}`),
     { from: new Date(AUTHORITY_START_MS), to },
     BRIDGES_MAX,
   );

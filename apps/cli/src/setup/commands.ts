@@ -10,6 +10,7 @@ import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
+import { isDnsName } from "./dns-name.ts";
 import type { InitOptions } from "./init.ts";
 import type { JoinOptions } from "./join.ts";
 import { joinLine } from "./join-line.ts";
@@ -23,15 +24,13 @@ interface InviteFlags {
 }
 
 const TTL_MS_MAX = 3_650 * 86_400_000;
-const LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
-const DNS_NAME = new RegExp(`^${LABEL}(\\.${LABEL})*$`);
 
 /** Adds `init`, `invite`, `join`, and `leave`, which load their code on demand. */
 export function addSetup(program: Command, session: Session, applications: Applications): void {
   const { io } = session;
   withMachine(program.command("init"), "its only address")
     .description("Make this machine the first server of a cluster with TLS and tokens")
-    .option("--group <name>", `Name of the cluster (default: ${DEFAULT_GROUP})`, readGroup)
+    .option("--group <name>", `Name of the cluster, in the form of a host name (default: ${DEFAULT_GROUP})`, readGroup)
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
     .action(async (options: InitOptions) => {
       const { init } = await import("./init.ts");
@@ -150,6 +149,6 @@ function readGroup(group: string): string {
 function readAddress(given: string): string {
   const host = given.trim().replace(/^\[(.*)\]$/, "$1");
   if (host === "0.0.0.0" || host === "::") throw new InvalidArgumentError("Expected the address of this machine.");
-  if (isIP(host) !== 0 || (host.length <= 253 && DNS_NAME.test(host) && !/^[\d.]+$/.test(host))) return host;
+  if (isIP(host) !== 0 || (isDnsName(host) && !/^[\d.]+$/.test(host))) return host;
   throw new InvalidArgumentError(`Got ${JSON.stringify(host)}, expected an address or a DNS name.`);
 }

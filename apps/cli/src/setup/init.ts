@@ -21,9 +21,11 @@ import { portsFrom } from "../machine/config-changes.ts";
 import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";
 import type { Program } from "../own-programs.ts";
 import type { Applications } from "../session/applications.ts";
+import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
+import { isDnsName } from "./dns-name.ts";
 import { hasValidToken, JOINED_MIN_NODE } from "./join.ts";
 import { joinLine } from "./join-line.ts";
 import { reconfigure } from "./reconfigure.ts";
@@ -31,6 +33,10 @@ import { Service } from "./service.ts";
 
 const OTHER_CA =
   "it cannot use the CA of the cluster. After a restore, put the Secret of that backup into a file, name that file as FormerSecretFile in dister.json, and restart the node";
+
+/** The group is the host of a URI in each certificate. Programs in Go cannot parse a certificate with an invalid host. */
+const INVALID_GROUP =
+  "--group must have the form of a host name, because it is one in the certificates. Use letters, digits, dashes, and dots, as in acme-prod";
 
 export interface InitOptions extends MachineOptions {
   readonly group?: string;
@@ -44,6 +50,8 @@ export async function init(options: InitOptions, io: Io, daemon: Program, applic
   if (isNew) {
     const address = machine.address!;
     const { group = DEFAULT_GROUP, basePort = DEFAULT_PORTS.raft } = options;
+    // A cluster that is rebuilt from its saved secret must keep its group, whatever the form of that name.
+    if (!isDnsName(group) && !exists(machine.paths.secret)) throw usageError(INVALID_GROUP);
     await machine.prepare("server", address);
     await writeSecrets(machine, group);
     await service.handOverFiles();

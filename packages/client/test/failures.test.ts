@@ -363,6 +363,7 @@ describe("C2: the outcome of a failed write", () => {
     const error = await errorOf(fastClient(["http://127.0.0.1:6000"], { retries: 1 }).client.kv.set("a", "1"));
     expect(error.code).toBe("DISTER_ERR_PEER_UNREACHABLE");
     expect(error.message).toContain("fetch() refuses to connect to this port");
+    expect(error.message).toContain("127.0.0.1:6000");
   });
 
   test.each(["DISTER_ERR_NO_LEADER", "DISTER_ERR_NO_SERVER", "DISTER_ERR_BUSY", "DISTER_ERR_TRANSFERRING"])(

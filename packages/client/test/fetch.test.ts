@@ -317,3 +317,22 @@ test.each([
   service.name = name;
   expect(await (await fetch(url)).text()).toBe("ok");
 });
+
+describe("an instance at a port that the Fetch standard blocks", () => {
+  const blocked = { host: "127.0.0.1", port: 10_080 };
+
+  test("is named in the error, with its port", async () => {
+    const { service, fetch } = await scenario();
+    await service.set("old", blocked);
+    const error: unknown = await fetch(URL_OF_ITEM).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(TypeError);
+    expect((error as Error).message).toMatch(/port 10080.*instance 'old' of service 'orders'/);
+  });
+
+  test("has received nothing, so even a POST goes to another instance", async () => {
+    const { service, fetch, counts } = await scenario(OK, OK);
+    await service.set("i0", blocked);
+    expect((await fetch(URL_OF_ITEM, post)).status).toBe(200);
+    expect(counts()).toEqual([0, 1]);
+  });
+});

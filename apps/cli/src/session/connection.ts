@@ -9,6 +9,7 @@ import { localNodeKeyPath } from "@dister/model/access";
 import { decodeText, fileProblem } from "@dister/model/text";
 import { isDisterError, LIMITS } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
+import { isLoopback } from "@dister/types/internal/addresses";
 import { InvalidArgumentError } from "commander";
 import type { Tunnel } from "../ssh/tunnel.ts";
 import { TOKEN_VARIABLE } from "../terminal/credentials.ts";
@@ -44,6 +45,8 @@ const ROOT_TOKEN_PATHS = ["/etc/dister/root.token", "/etc/dister/server.token"];
 
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
 const ROUNDS = 4;
+/** The options of the global agents of Node.js. */
+const KEEP_ALIVE = { keepAlive: true, timeout: 5_000 };
 
 /**
  * API addresses from `--api`, else from `DISTER_URL`, else that of the local node.
@@ -80,9 +83,7 @@ export function connect(
   // Use HTTP, because most commands make one call, for which a WebSocket is slower. `onError` prints only notices of a fallback,
   // because commands report outages themselves.
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError } as const;
-  const fetch = lightFetch((url, request) =>
-    (url.startsWith("https:") ? https : http).request(url, { ...request, agent: tunnel }),
-  );
+  const fetch = fetchThrough(tunnel);
   const watched = wait && {
     fetch: wait.watching(fetch),
     verifiedFetch: (trustFile: string) => wait.watching(verifiedFetch(trustFile)),
@@ -96,6 +97,21 @@ export function connect(
   const platform = { env: withRootToken(env, urls), fetch, ...watched, ...(warn && { warn }), ...tunneled };
   const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides, platform });
   return { client, urls, tunnel, timeoutMs, write: requestId === undefined ? {} : { requestId } };
+}
+
+/**
+ * Returns the `fetch` of a command. Loopback gets an agent of its own, because with NODE_USE_ENV_PROXY=1 the global agents send every
+ * request to the proxy, with its token.
+ */
+function fetchThrough(tunnel: Tunnel | undefined): typeof fetch {
+  const directAgents = new Map<object, http.Agent>();
+  return lightFetch((url, request) => {
+    const { protocol, hostname: host } = new URL(url);
+    const scheme = protocol === "https:" ? https : http;
+    if (tunnel !== undefined || !isLoopback(host)) return scheme.request(url, { ...request, agent: tunnel });
+    const agent = directAgents.getOrInsertComputed(scheme, () => new scheme.Agent(KEEP_ALIVE));
+    return scheme.request(url, { ...request, agent });
+  });
 }
 
 /** Returns the token with which this user would call these addresses, or an empty text. */

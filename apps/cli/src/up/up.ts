@@ -210,7 +210,8 @@ async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Pro
       timeoutMs: 1_000,
       retries: 0,
       transport: "http",
-      fetch: lightFetch(request),
+      // The nodes are on this machine, so avoid the global agent, which may use a proxy.
+      fetch: lightFetch((to, options) => request(to, { ...options, agent: false })),
       platform: WITHOUT_CREDENTIALS,
     }),
   );

@@ -108,13 +108,18 @@ export function networkError(url: string, thrown: unknown): DisterError {
   if (thrown instanceof DisterError) return thrown;
   const root = rootCause(thrown);
   const code = typeof root["code"] === "string" ? root["code"] : undefined;
-  // fetch blocks ports of other protocols: nothing was sent, and retries are useless.
-  const isBadPort = root["message"] === "bad port";
+  const isBadPort = isBlockedPort(thrown);
   const reason =
     code ?? (isBadPort ? "fetch() refuses to connect to this port: use another API port" : "connection failed");
   // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
   const sent = !isBadPort && !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") && !isUnconnected(thrown);
   return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason, sent }, { cause: thrown });
+}
+
+/** True if `fetch` has sent nothing, because the Fetch standard reserves the port for another protocol. */
+export function isBlockedPort(thrown: unknown): boolean {
+  // Node.js gives this error no code.
+  return rootCause(thrown)["message"] === "bad port";
 }
 
 /**

@@ -17,6 +17,7 @@ import { isLoopback } from "@dister/types/internal/addresses";
 import { assertPrivatePath, readPrivateFile, replaceFile } from "@dister/types/internal/files";
 import WebSocket from "ws";
 import type { CallParts } from "./caller.ts";
+import { directFetch } from "./direct-fetch.ts";
 import { FallbackTransport, type Link } from "./fallback-transport.ts";
 import type { Platform, Socket, SocketListener } from "./platform.ts";
 import { openTransport } from "./socket-transport.ts";
@@ -38,8 +39,7 @@ export const platform: Platform = {
   },
   rng: { next: () => Math.random() },
   env: process.env,
-  // Look up the global `fetch` at each call, because a program may replace it.
-  fetch: (input, init) => globalThis.fetch(input, init),
+  fetch: directFetch,
   showsRedirects: true,
   programName: () => `${basename(process.argv[1] ?? "node")}@${hostname()}`,
   uniqueId: () => randomUUID(),

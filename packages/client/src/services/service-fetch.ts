@@ -1,7 +1,7 @@
 import type { Selection } from "@dister/balance/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Core } from "../connection/core.ts";
-import { isUnconnected } from "../connection/http-transport.ts";
+import { isBlockedPort, isUnconnected } from "../connection/http-transport.ts";
 import { assertOptions, invalid } from "../connection/settings.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 import {
@@ -126,8 +126,24 @@ async function send(instance: FollowedInstance, request: OutgoingRequest, settin
     }
     return { response, isSent: true };
   } catch (error) {
+    if (response === undefined && isBlockedPort(error)) {
+      // If `fetch` follows redirects itself, the blocked port may be that of a redirect, after the instance has got the request.
+      const mayHaveRedirected = !ownsRedirects && (request.init.redirect ?? "follow") === "follow";
+      if (!mayHaveRedirected) return { error: blockedPortError(instance, request, error), isSent: false };
+    }
     return { error, isSent: url !== undefined && (response !== undefined || !isUnconnected(error)) };
   }
+}
+
+/** Returns a `TypeError`, as `fetch` does for every failure of the network. */
+function blockedPortError(instance: FollowedInstance, request: OutgoingRequest, cause: unknown): TypeError {
+  const service = serviceName(request);
+  const { host, port } = addressOf(service, instance);
+  return new TypeError(
+    `fetch failed: the Fetch standard blocks port ${port}, which the instance '${instance.id}' of service '${service}' uses on ${host}. ` +
+      "Move the instance to another port, or call it through httpAgent()",
+    { cause },
+  );
 }
 
 /** Resolves at the end of the body. Many callers look only at the status, so it also resolves once nobody is reading the body. */

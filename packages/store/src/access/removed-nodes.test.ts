@@ -16,3 +16,9 @@ test.each(["abc", "cba", "bac"])(
     expect(["a", "b", "c"].filter((name) => removed.has({ name }))).toEqual(["a", "c"]);
   },
 );
+
+test("the oldest hundredth is forgotten at once", () => {
+  const removed = new RemovedNodes(200);
+  for (let index = 0; index <= 200; index++) removed.add({ name: `n${index}`, tokenId: `T${index}`, index });
+  expect(["n0", "n1", "n2", "n200"].filter((name) => removed.has({ name }))).toEqual(["n2", "n200"]);
+});

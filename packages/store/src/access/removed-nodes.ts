@@ -37,12 +37,17 @@ export class RemovedNodes {
     return tokenId === undefined ? this.#named.count(name) > 0 : this.#byToken.has(tokenId);
   }
 
-  /** Adds a node, and forgets the oldest one if there are too many. */
+  /** Adds a node. If there are too many, it forgets the oldest hundredth, so that few removals pay for the search. */
   add(node: RemovedNode): void {
     this.#delete(node.tokenId);
     this.#byToken.set(node.tokenId, node);
     this.#named.add(node.name, node.tokenId);
-    if (this.#byToken.size > this.#countMax) this.#delete(this.#byToken.frozen().reduce(older).tokenId);
+    if (this.#byToken.size <= this.#countMax) return;
+    const oldest = this.#byToken
+      .frozen()
+      .toSorted(compareAge)
+      .slice(0, Math.ceil(this.#countMax / 100));
+    for (const { tokenId } of oldest) this.#delete(tokenId);
   }
 
   #delete(tokenId: string): void {
@@ -54,6 +59,6 @@ export class RemovedNodes {
 }
 
 /** The id breaks a tie, because the order of the rows depends on when a member has loaded its state. */
-function older(a: RemovedNode, b: RemovedNode): RemovedNode {
-  return (a.index - b.index || compareText(a.tokenId, b.tokenId)) < 0 ? a : b;
+function compareAge(a: RemovedNode, b: RemovedNode): number {
+  return a.index - b.index || compareText(a.tokenId, b.tokenId);
 }

@@ -352,8 +352,8 @@ export const LIMITS = Object.freeze({
    */
   tokensBytesMax: 8 * MIB,
   /**
-   * Number of removed client nodes whose certificates the servers refuse. Beyond the limit, the oldest removal is forgotten, which
-   * matters only if its certificate has not expired.
+   * Number of removed client nodes whose certificates the servers refuse. Beyond the limit, the oldest removals are forgotten, which
+   * matters only if their certificates have not expired.
    */
   removedNodesMax: 100_000,
   /** Stored size of all roles. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`. */

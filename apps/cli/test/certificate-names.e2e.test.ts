@@ -38,18 +38,18 @@ const hasGo = spawnSync("go", ["version"]).status === 0;
 const site = new Site();
 afterAll(() => site.close());
 
-test.each(["Acme Prod", "Köln", "a/b", "a_b", "a..b", "a.", "-a", "a".repeat(64)])(
+test.each(["Acme Prod", "Köln", "a/b", "a..b", "a.", "-a", "a".repeat(64)])(
   "init refuses the group %j, which cannot be the host of a URI",
   async (group) => {
     const machine = site.add(`refused${site.machines.length}`);
     const { code, err } = await machine.setUp("init", `--group=${group}`);
-    expect([code, err]).toEqual([2, expect.stringContaining("letters, digits, dashes, and dots")]);
+    expect([code, err]).toEqual([2, expect.stringContaining("letters, digits, dashes, underscores, and dots")]);
     expect(machine.has("secret")).toBe(false);
   },
 );
 
 test.skipIf(!hasGo).each([
-  ["Acme-Prod.2", "a_b.c-d"],
+  ["Acme-Prod_eu.2", "a_b.c-d"],
   [`${"g".repeat(63)}.${"h".repeat(62)}.i`, "n".repeat(64)],
 ])("the certificates of the group %s and the node %s are valid", async (group, name) => {
   const machine = site.add(name);

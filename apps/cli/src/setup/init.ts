@@ -36,7 +36,7 @@ const OTHER_CA =
 
 /** The group is the host of a URI in each certificate. Programs in Go cannot parse a certificate with an invalid host. */
 const INVALID_GROUP =
-  "--group must have the form of a host name, because it is one in the certificates. Use letters, digits, dashes, and dots, as in acme-prod";
+  "--group must have the form of a host name, because it is one in the certificates. Use letters, digits, dashes, underscores, and dots, as in acme-prod";
 
 export interface InitOptions extends MachineOptions {
   readonly group?: string;
@@ -51,7 +51,8 @@ export async function init(options: InitOptions, io: Io, daemon: Program, applic
     const address = machine.address!;
     const { group = DEFAULT_GROUP, basePort = DEFAULT_PORTS.raft } = options;
     // A cluster that is rebuilt from its saved secret must keep its group, whatever the form of that name.
-    if (!isDnsName(group) && !exists(machine.paths.secret)) throw usageError(INVALID_GROUP);
+    // An underscore is common in names, and parsers take it as they take a letter.
+    if (!isDnsName(group.replaceAll("_", "a")) && !exists(machine.paths.secret)) throw usageError(INVALID_GROUP);
     await machine.prepare("server", address);
     await writeSecrets(machine, group);
     await service.handOverFiles();

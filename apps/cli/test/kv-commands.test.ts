@@ -262,6 +262,12 @@ describe("kv import", () => {
     expect(api.requests).toEqual([]);
   });
 
+  test("does not take another list for Consul's export, whose values are in base64", async () => {
+    io.stdin = input('[{"key":"port","value":"8080"}]');
+    expect(await dister("kv", "import")).toBe(2);
+    expect([io.err, api.requests]).toEqual([expect.stringContaining('must come from "consul kv export"'), []]);
+  });
+
   test("reports how much was written before an error", async () => {
     const value = "\\n".repeat(900_000);
     io.stdin = input(`{"key":"a","value":"${value}"}\n{"key":"b","value":"${value}"}`);

@@ -118,3 +118,10 @@ test("the output of `service get` is a service file, whose revisions are no cond
   expect(instances).toHaveLength(1);
   expect(JSON.stringify(instances)).not.toContain("revision");
 });
+
+test("an empty file is refused, and one with only comments or settings defines nothing", () => {
+  expect(() => parsed("\n", "web.hcl")).toThrow("web.hcl: it is empty");
+  const content = parsed('# service { name = "web" }\ndata_dir = "/opt/consul"', "consul.hcl");
+  expect(read({ f: content })).toEqual({ instances: [], errors: {}, omitted: { f: ["data_dir"] } });
+  expect(() => servicesOfFile(content, "a.invalid")).toThrow("defines no service");
+});

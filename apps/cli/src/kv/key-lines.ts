@@ -2,7 +2,7 @@
 
 import type { Value } from "@dister/client";
 import { parseJsonFile } from "@dister/model/json";
-import { decodeText } from "@dister/model/text";
+import { decodeText, invalidFile } from "@dister/model/text";
 import { DisterError, LIMITS } from "@dister/types";
 import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Io } from "../terminal/io.ts";
@@ -11,6 +11,10 @@ import { fileName, type ImportedKey, inputAt, invalidInput, textOrBytes } from "
 const LINE_BYTES_MAX = LIMITS.httpBodyBytesMax;
 const NEWLINE = 10;
 const FIELDS = new Set(["key", "value", "encoding", "flags"]);
+const NOT_OF_CONSUL =
+  'has no number in "flags". A list must come from "consul kv export". Otherwise, write one object in each line, as "jq -c .[]" does';
+
+type ConsulEntry = { readonly flags?: { readonly digits?: string } | null } | null;
 
 /**
  * Yields the keys of an export.
@@ -35,21 +39,26 @@ export async function* readLines(path: string, stdin: Io["stdin"]): AsyncGenerat
 
 /** In the output of `consul kv export`, every value is in base64, and the flags are a number of up to 64 bits. */
 function consulKeys(text: string, file: string, firstLine: number): ImportedKey[] {
-  const list = parseJsonFile(text, file, { firstLine, numberOf: String }) as unknown[];
-  return list.map((content, at) => keyOf(content, `entry ${at + 1}`, "base64"));
+  const list = parseJsonFile(text, file, { firstLine, numberOf: (digits) => ({ digits }) }) as ConsulEntry[];
+  return list.map((entry, at) => {
+    const flags = entry?.flags?.digits;
+    // Text such as `8080` is valid base64 too, so a list from another source would be stored damaged.
+    if (flags === undefined) throw invalidFile(file, `entry ${at + 1} ${NOT_OF_CONSUL}`);
+    const item = keyOf({ ...entry, flags, encoding: "base64" }, `entry ${at + 1}`);
+    return { ...item, value: textOrBytes(Buffer.from(item.value)) };
+  });
 }
 
-function keyOf(content: unknown, where: string, encoding?: "base64"): ImportedKey {
+function keyOf(content: unknown, where: string): ImportedKey {
   if (typeof content !== "object" || content === null || Array.isArray(content))
     throw invalid(where, "another JSON value");
   const fields = content as Readonly<Record<string, unknown>>;
   const { key, flags = "0" } = fields;
   const unknown = Object.keys(fields).find((field) => !FIELDS.has(field));
   if (unknown !== undefined) throw invalid(where, `the field ${JSON.stringify(unknown.slice(0, 80))}`);
-  const value = decodedValue({ encoding, ...fields }, where);
   return {
     key: parseOrThrow(KeySchema, key, `key (${where})`),
-    value: encoding === undefined ? value : textOrBytes(Buffer.from(value)),
+    value: decodedValue(fields, where),
     flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`),
   };
 }

@@ -1,5 +1,5 @@
 import { parseJsonFile } from "@dister/model/json";
-import { decodeText } from "@dister/model/text";
+import { decodeText, invalidFile } from "@dister/model/text";
 import { parseHcl } from "../base/hcl.ts";
 
 /**
@@ -8,7 +8,9 @@ import { parseHcl } from "../base/hcl.ts";
  */
 export function parseServiceFile(bytes: Uint8Array, name: string): unknown {
   const text = decodeText(bytes, name);
+  // An empty file usually comes from a failed write. It must not count as the removal of its services.
+  if (text.trim() === "") throw invalidFile(name, "it is empty");
   // An object in JSON is valid HCL too.
-  const isHcl = name.endsWith(".hcl") && !text.trimStart().startsWith("{");
+  const isHcl = name.toLowerCase().endsWith(".hcl") && !text.trimStart().startsWith("{");
   return isHcl ? parseHcl(text, name) : parseJsonFile(text, name, { isLoose: true });
 }

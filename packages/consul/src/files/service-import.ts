@@ -1,6 +1,7 @@
 import { DisterError, type ServiceSpec } from "@dister/types";
 import type { CheckConfig, InstanceConfig } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
+import { ConsulError } from "../base/errors.ts";
 import { FileInstances } from "./file-instances.ts";
 import { type NodeOf, serviceFileOf } from "./service-file.ts";
 
@@ -29,6 +30,7 @@ export function servicesOfFile(content: unknown, address?: string): ImportedServ
   instances.addTargets(file);
   instances.addChecks(file);
   const services = instances.all().map(({ service }) => ({ ...service, instances: service.instances.map(fromAfar) }));
+  if (services.length === 0) throw new ConsulError(400, "the file defines no service");
   return { services, omitted: file.omitted };
 }
 

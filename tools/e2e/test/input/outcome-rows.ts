@@ -77,7 +77,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   "service get": local("web", ["service get typo", 4, /no service named/]),
   "service checks": call("web", ["service checks typo", 4, /no service named/]),
   "service add": call("db 127.0.0.1:1", ["service add empty", 1, /invalid JSON/], ["service add list.json", 1, /of 0/]),
-  "service import": call("consul.json", ["service import empty", 1, /invalid JSON/]),
+  "service import": call("consul.json", ["service import empty", 1, /it is empty/]),
   "service rm": call("web", ["service rm typo", 0, /0 of 1/], ["service rm web --instance typo", 0, /0 of 1/]),
   "service drain": call("web a --wait 0", ["service drain web typo", 4, /has no instance/]),
   "service balance": local("web", ["service balance typo", 4, /no service named/]),

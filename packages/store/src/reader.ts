@@ -228,7 +228,9 @@ export class StoreReader implements StateReader {
   isRemovedNode(node: CertifiedNode): boolean {
     checkObject("node", node);
     checkString("node.name", node.name, 0);
-    return this.state.removedNodes.has(node);
+    // A machine whose join was interrupted offers the same token again with its next invitation.
+    const hasJoinedAgain = node.tokenId !== undefined && this.state.tokens.get(node.tokenId) !== undefined;
+    return !hasJoinedAgain && this.state.removedNodes.has(node);
   }
 
   /** @internal */

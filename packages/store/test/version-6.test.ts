@@ -275,6 +275,8 @@ test.each([
   await run(store, "bob", { type: "tokenDelete", ids: ["id"] });
   await transfer(store, copy);
   expect(copy.isRemovedNode({ name: "web", tokenId: "id" })).toBe(one.isRemoved);
+  await run(copy, "bob", { type: "tokenAdd", token, isFirst: false });
+  expect(copy.isRemovedNode({ name: "web", tokenId: "id" })).toBe(false);
 });
 
 describe("a write with a revision", () => {

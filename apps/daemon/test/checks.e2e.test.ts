@@ -4,6 +4,7 @@ import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { rootCertificates } from "node:tls";
 import { until } from "@dister/testing/internal";
 import type { ServiceChecks, ServiceView } from "@dister/types/internal";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -19,7 +20,11 @@ chmodSync(script, 0o755);
 
 /** Starts a node for services with one instance each, named after their type. */
 async function daemon(...args: string[]) {
-  const cluster = await DaemonCluster.start(1, args);
+  return daemonWith({}, args);
+}
+
+async function daemonWith(env: Record<string, string>, args: readonly string[]) {
+  const cluster = await DaemonCluster.start(1, args, env);
   onTestFinished(() => cluster.close());
   const url = cluster.url(0);
   const register = async (type: string, check: object): Promise<void> => {
@@ -87,6 +92,21 @@ test("a check trusts the private CA in Checks.ca", async () => {
   await register("http", { url });
   await becomes("http", true);
 });
+
+test.runIf(process.platform === "linux").each([false, true])(
+  "a check trusts the CAs of the system (with Checks.ca: %s)",
+  async (hasOwnCa) => {
+    const url = await secureServer();
+    const other = join(directory, "other-ca.pem");
+    writeFileSync(other, rootCertificates[0]!);
+    // OpenSSL takes the place of the system's store from this variable.
+    const env = { SSL_CERT_FILE: join(directory, "ca.pem") };
+    const { register, checked } = await daemonWith(env, hasOwnCa ? [`--ChecksCa=${other}`] : []);
+    await register("http", { url });
+    await until(async () => (await checked("http")) !== undefined);
+    expect(await checked("http")).toMatchObject({ output: "status 200" });
+  },
+);
 
 test("checks connect to no address outside of Checks.targets", async () => {
   let connections = 0;

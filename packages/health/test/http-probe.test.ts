@@ -333,7 +333,9 @@ describe("https", () => {
     const secureContext = createSecureContext({ ca: CERTIFICATE });
     expect(await httpProbe({ url, timeoutMs, secureContext })).toMatchObject({ ok: true });
     const named = { url, timeoutMs, secureContext, headers: "Host: other.invalid:8443" };
-    expect(await httpProbe(named)).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
+    expect(await httpProbe(named)).toMatchObject({ ok: true });
+    const wrongName = { ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" };
+    expect(await httpProbe({ ...named, tls: "other.invalid" })).toMatchObject(wrongName);
     const elsewhere = { url: url.replace("127.0.0.1", "other.example"), timeoutMs, secureContext };
     const lookup = async () => [{ address: "127.0.0.1", family: 4 }];
     expect(await httpProbe({ ...elsewhere, lookup })).toMatchObject({

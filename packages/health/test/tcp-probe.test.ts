@@ -1,4 +1,5 @@
 import { getEventListeners } from "node:events";
+import { connect } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
 import { DisterError } from "@dister/types";
@@ -8,6 +9,7 @@ import { deadPort, listen } from "./servers.ts";
 
 const host = "127.0.0.1";
 const timeoutMs = 30_000;
+const CHECK_COUNT = 20;
 const neverResolves: NameLookup = () => new Promise(() => {});
 
 test("a tcp check succeeds if the target accepts the connection, and sends no data", async () => {
@@ -15,8 +17,30 @@ test("a tcp check succeeds if the target accepts the connection, and sends no da
   const result = await tcpProbe({ host, port: server.port, timeoutMs });
   expect(result).toMatchObject({ ok: true, output: "connected" });
   expect(result.latencyMs).toBeGreaterThanOrEqual(0);
-  await until(() => server.sockets[0]?.closed === true);
+  await until(() => server.sockets.every((socket) => socket.closed));
   expect(server.received()).toBe("");
+});
+
+test.runIf(process.platform === "linux").each([host, "db.example"])(
+  "the program behind a port does not see the tcp checks of %s",
+  async (name) => {
+    const server = await listen(() => {});
+    const lookup: NameLookup = async () => [{ address: host, family: 4 }];
+    for (let count = 0; count < CHECK_COUNT; count++) {
+      expect(await tcpProbe({ host: name, port: server.port, timeoutMs, lookup })).toMatchObject({ ok: true });
+    }
+    connect(server.port, host).end("last");
+    await until(() => server.received() === "last");
+    // The kernel completes a handshake if this process gets no CPU for 200 ms.
+    expect(server.sockets.length).toBeLessThan(CHECK_COUNT / 4);
+  },
+);
+
+test("a tcp check tries the next address of a name if one refuses, and reports the first failure", async () => {
+  const lookup: NameLookup = async () => ["127.0.0.2", host].map((address) => ({ address, family: 4 }));
+  const options = { host: "db.example", timeoutMs, lookup };
+  expect(await tcpProbe({ ...options, port: (await listen(() => {})).port })).toMatchObject({ ok: true });
+  expect(await tcpProbe({ ...options, port: await deadPort() })).toMatchObject({ failure: "refused" });
 });
 
 test("a port without a listener is a failure, not an error", async () => {

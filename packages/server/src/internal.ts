@@ -1,5 +1,6 @@
 /** The parts of a node that the simulator and the daemon use directly. They check no arguments, and can change in any release. */
 
+export { trustedContext } from "@dister/health/internal";
 export { Formation } from "./cluster/bootstrap/formation.ts";
 export { Discovery } from "./cluster/discovery/discovery.ts";
 export { OtherClusters } from "./cluster/discovery/other-clusters.ts";

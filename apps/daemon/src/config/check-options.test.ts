@@ -8,7 +8,7 @@ import { checkOptions } from "./check-options.ts";
 
 const { Checks } = CONFIG_DEFAULTS;
 
-test("by default, all targets are allowed, and the certificates of Node.js are trusted", () => {
+test("by default, all targets are allowed, and the certificates of Node.js and of the system are trusted", () => {
   const options = checkOptions({ Checks });
   expect(options).toMatchObject({ custom: "off", targets: [], secureContext: null, observers: 1 });
   expect(options.openMax).toBeGreaterThan(0);

@@ -1,10 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-// A default import, because older versions of Node.js lack `getCACertificates`. With a named import, they would fail to load the
-// program before it can report that they are too old.
-import tls, { type SecureContext } from "node:tls";
+import type { SecureContext } from "node:tls";
 import { decodeText, fileProblem } from "@dister/model/text";
 import type { MemberNodeOptions } from "@dister/server";
+import { trustedContext } from "@dister/server/internal";
 import { type Config, DisterError, LIMITS } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
 
@@ -32,13 +31,13 @@ function loopbackNames(): string[] {
   }
 }
 
-/** Trusts the certificates of a file in addition to those of Node.js. Slow: takes a large part of a second. */
+/** Trusts the certificates of a file in addition to those of Node.js and of the system. */
 function trust(path: string): SecureContext {
   try {
     const pem = decodeText(readFileSync(path), path);
     // Parse the text only to validate it, because `createSecureContext` silently ignores text without certificates.
     new X509Certificate(pem);
-    return tls.createSecureContext({ ca: [...tls.getCACertificates("default"), pem] });
+    return trustedContext(pem);
   } catch (cause) {
     const got = `${path} (${fileProblem(cause)})`;
     throw new DisterError(

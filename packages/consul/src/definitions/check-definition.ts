@@ -116,11 +116,12 @@ function httpTarget(fields: Fields): CheckInput {
     throw fields.invalid("Header", "lists of texts");
   });
   const serverName = url.startsWith("https:") ? fields.text("TLSServerName") : undefined;
-  // dister verifies the certificate against the header `Host`, so `TLSServerName` becomes that header.
+  // The name is also the default for the header `Host`, from which an agent of release 0.6.0 takes the name in the certificate.
   if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);
   return {
     type: "http",
     url,
+    tls: serverName,
     expect: "2xx",
     method: fields.text("Method"),
     headers: lines.join("\n") || undefined,

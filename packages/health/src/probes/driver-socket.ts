@@ -5,6 +5,7 @@ import { accepts, checkBoolean } from "@dister/types/internal/arguments";
 import { guardedLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
 import { ANY_NUMBER, ANY_TEXT, type Finish, failureOf, PROBE_CHECKS, type ProbeOptions, reasonOf } from "./probe.ts";
+import { contextOf } from "./trusted-certificates.ts";
 
 /** Limit of the bytes that a target sends in one check; a login and the reply to `select 1` take less than 4 KiB. */
 export const TARGET_BYTES_MAX = 256 * 1024;
@@ -48,9 +49,7 @@ export class DriverSocket extends Socket {
   /** @throws Error that names an option which contains control characters. They are never sent in any protocol, not even quoted. */
   constructor(options: HostOptions, finish: Finish) {
     super();
-    for (const [field, value] of Object.entries(options)) {
-      if (typeof value === "string" && /\p{Cc}/u.test(value)) throw new ControlCharacters(field);
-    }
+    assertNoControlCharacters(options);
     guardEvents(this, finish);
     this.once("connect", () => (this.hasConnected = true));
     const { host, port, allow } = options;
@@ -62,6 +61,13 @@ export class DriverSocket extends Socket {
   override connect(): this {
     this.#dial();
     return this;
+  }
+}
+
+/** @throws Error that names an option which contains control characters. */
+export function assertNoControlCharacters(options: HostOptions): void {
+  for (const [field, value] of Object.entries(options)) {
+    if (typeof value === "string" && /\p{Cc}/u.test(value)) throw new ControlCharacters(field);
   }
 }
 
@@ -111,12 +117,11 @@ export function guardEvents(socket: Duplex, finish: Finish): void {
  */
 export function startTls(socket: Socket, options: HostOptions, finish: Finish, alpn?: string): TLSSocket {
   const host = certificateName(options);
-  const { secureContext } = options;
   const encrypted = connect({
     socket,
     host,
     ...(isIP(host) === 0 ? { servername: host } : {}),
-    ...(secureContext === undefined ? {} : { secureContext }),
+    secureContext: contextOf(options),
     ...(alpn === undefined ? {} : { ALPNProtocols: [alpn] }),
     rejectUnauthorized: options.verify !== false,
   });

@@ -1,18 +1,17 @@
-import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
+import type { Socket } from "node:net";
 import { type Clock, DisterError } from "@dister/types";
 import { parseCheckHeaders, parseExpectedStatus } from "@dister/types/internal";
 import { accepts, checkBoolean, checkNoSurplus } from "@dister/types/internal/arguments";
 import { systemClock } from "@dister/types/system";
-import { allowAddress, guardedLookup } from "./address-guard.ts";
+import { allowAddress } from "./address-guard.ts";
+import { openFor } from "./http-connection.ts";
 import {
+  certificateNames,
   type HttpRequest,
-  hostHeaderOf,
   isHttp,
   REDIRECT_STATUSES,
   redirected,
   requestText,
-  withoutBrackets,
 } from "./http-request.ts";
 import {
   ANY_NUMBER,
@@ -33,6 +32,8 @@ import { type ResponseHandler, ResponseReader } from "./response-reader.ts";
 export interface HttpProbeOptions extends ProbeOptions {
   /** An http or https URL without user and password. */
   readonly url: string;
+  /** The name for which the certificate must be valid. Default: either the host of `url`, or the name in a header `Host`. */
+  readonly tls?: string | undefined;
   /** Default: `GET`. */
   readonly method?: string | undefined;
   /** One `name: value` per line. */
@@ -76,6 +77,7 @@ const REST_IDLE_MS = 1_000;
 
 const checkOptions = accepts.fields<HttpProbeOptions>({
   url: ANY_TEXT,
+  tls: accepts.optional(ANY_TEXT),
   method: accepts.optional(ANY_TEXT),
   headers: accepts.optional(ANY_TEXT),
   body: accepts.optional(ANY_TEXT),
@@ -106,20 +108,24 @@ export async function httpProbe(options: HttpProbeOptions, ...surplus: undefined
   const result = await runProbe(options, (finish) => {
     const closers: (() => void)[] = [];
     let isEnded = false;
-    const send = (request: HttpRequest): void => {
+    let redirectCount = 0;
+    const send = (request: HttpRequest, [name, ...otherNames] = certificateNames(request)): void => {
+      if (isEnded) return;
       const follow = (status: number, location: string): void => {
         const next = redirected(request, status, location);
         if (next === undefined) finish("rejected", `status ${status}, invalid location`);
-        else if (closers.length > redirects) finish("rejected", `status ${status}, more than ${redirects} redirects`);
-        else if (!isEnded) send(next);
+        else if (++redirectCount > redirects) finish("rejected", `status ${status}, more than ${redirects} redirects`);
+        else send(next);
       };
       // After a redirect, the check has run, and the target has chosen the address that cannot be checked.
-      const isRedirected = closers.length > 0;
+      const isRedirected = redirectCount > 0;
       const end: Finish = (verdict, ...rest) =>
         finish(isRedirected && verdict === "notRun" ? "unreachable" : verdict, ...rest);
       try {
         const onRejected = options.showsBody && !isRedirected ? (one: Rejection) => (rejection = one) : undefined;
-        closers.push(exchange(request, { options, expectation, finish: end, follow, onRejected }));
+        const askAgain = otherNames.length > 0 ? () => send(request, otherNames) : undefined;
+        const parts = { options, expectation, finish: end, follow, askAgain, onRejected };
+        closers.push(exchange(request, openFor(request, name!, options), parts));
       } catch (error) {
         end("notRun", reasonOf(error));
       }
@@ -127,7 +133,7 @@ export async function httpProbe(options: HttpProbeOptions, ...surplus: undefined
     const url = URL.parse(options.url);
     if (url === null || !isHttp(url)) finish("unreachable", "not an http or https address");
     else if (url.username + url.password !== "") finish("unreachable", "an address with user or password");
-    else send({ url, method, headers, body, allow });
+    else send({ url, method, headers, body, allow, tls: options.tls });
     return () => {
       isEnded = true;
       for (const close of closers) close();
@@ -155,19 +161,21 @@ interface ExchangeParts {
   readonly expectation: Expectation;
   readonly finish: Finish;
   readonly follow: (status: number, location: string) => void;
+  /** Repeats the request with the next name for the certificate. Present if there is one. */
+  readonly askAgain: (() => void) | undefined;
   /** Present if the output shows the body. */
   readonly onRejected: ((rejection: Rejection) => void) | undefined;
 }
 
 /**
- * Sends one request, and calls either `finish` or `follow`, once.
+ * Sends one request, and calls one of `finish`, `follow`, and `askAgain`, once.
  * @returns a function that closes the connection.
  */
 function exchange(
   request: HttpRequest,
-  { options, expectation, finish, follow, onRejected }: ExchangeParts,
+  socket: Socket,
+  { options, expectation, finish, follow, askAgain, onRejected }: ExchangeParts,
 ): () => void {
-  const socket = open(request, options);
   let state: "open" | "failed" | "answered" | "redirected" = "open";
   const end = (next: typeof state, act: () => void): void => {
     if (state !== "open") return;
@@ -194,33 +202,24 @@ function exchange(
     // before.
     if (state === "redirected" && reader.isOver) socket.destroy();
   });
-  socket.on("end", () => reader.close());
   let hasConnected = false;
   socket.once("connect", () => (hasConnected = true));
-  socket.on("error", (error) => fail(failureOf(error, { hasConnected }), reasonOf(error)));
+  let awaitsTls = request.url.protocol === "https:";
+  socket.once("secureConnect", () => (awaitsTls = false));
+  // An end during the handshake is also an error.
+  socket.on("end", () => {
+    if (!awaitsTls) reader.close();
+  });
+  socket.on("error", (error) => {
+    // A server that does not know the requested name ends the handshake, or shows a certificate that nobody trusts.
+    if (hasConnected && awaitsTls && askAgain !== undefined) end("failed", askAgain);
+    else fail(failureOf(error, { hasConnected }), reasonOf(error));
+  });
   socket.write(requestText(request));
   return () => {
     if (state === "answered" && !reader.isOver) readRest(socket, options, options.clock);
     else socket.destroy();
   };
-}
-
-/** Opens the connection for a request. With https, the certificate must be valid for the name in the header `Host`. */
-function open(request: HttpRequest, { secureContext, verify, lookup: resolver }: HttpProbeOptions): Socket {
-  const { url, allow } = request;
-  const host = withoutBrackets(url.hostname);
-  const lookup = guardedLookup(host, allow, resolver);
-  if (url.protocol === "http:") return connect({ host, port: Number(url.port || 80), lookup });
-  const name = withoutBrackets(hostHeaderOf(request)[1].replace(/:\d*$/, ""));
-  return connectTls({
-    host,
-    port: Number(url.port || 443),
-    lookup,
-    ...(isIP(name) === 0 && { servername: name }),
-    ...(secureContext && { secureContext }),
-    // Set this explicitly, so that no environment variable can turn the verification off.
-    rejectUnauthorized: verify !== false,
-  });
 }
 
 /**

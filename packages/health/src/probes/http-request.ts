@@ -12,6 +12,8 @@ export interface HttpRequest {
   readonly headers: readonly Header[];
   readonly body: string | undefined;
   readonly allow: AllowAddress;
+  /** The only name for which the certificate may be valid, if the check's definition has one. */
+  readonly tls?: string | undefined;
 }
 
 export const REDIRECT_STATUSES: readonly number[] = [301, 302, 303, 307, 308];
@@ -24,6 +26,16 @@ const DEFAULT_HEADERS: readonly Header[] = [
 /** Returns the `Host` header to send. If the check defines several, the last counts. */
 export function hostHeaderOf({ url, headers }: HttpRequest): Header {
   return headers.findLast(([name]) => name.toLowerCase() === "host") ?? ["Host", url.host];
+}
+
+/**
+ * Returns the names of which the certificate must have one, in the order in which they are requested from the server. A header
+ * `Host` can name a site with a certificate of its own, or only select a site behind the certificate of the URL's host.
+ */
+export function certificateNames(request: HttpRequest): string[] {
+  if (request.tls !== undefined) return [request.tls];
+  const names = [hostHeaderOf(request)[1].replace(/:\d*$/, ""), request.url.hostname];
+  return [...new Set(names.map(withoutBrackets))];
 }
 
 export function requestText(request: HttpRequest): string {
@@ -45,8 +57,9 @@ export function redirected(request: HttpRequest, status: number, location: strin
   if (url === null || !isHttp(url)) return undefined;
   const plain = { ...request, url, method: request.method === "HEAD" ? "HEAD" : "GET", body: undefined };
   if (isSameServer(request.url, url)) return status >= 307 ? { ...request, url } : plain;
-  if (isOwnMachine(withoutBrackets(request.url.hostname))) return { ...plain, headers: [] };
-  return { ...plain, headers: [], allow: (address, host) => request.allow(address, host) && !isOwnMachine(address) };
+  const elsewhere = { ...plain, headers: [], tls: undefined };
+  if (isOwnMachine(withoutBrackets(request.url.hostname))) return elsewhere;
+  return { ...elsewhere, allow: (address, host) => request.allow(address, host) && !isOwnMachine(address) };
 }
 
 export function isHttp({ protocol }: URL): boolean {

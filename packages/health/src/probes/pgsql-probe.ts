@@ -3,6 +3,7 @@ import type { Client } from "pg";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { certificateName, type DriverSocket, driver, guardEvents, usesTls } from "./driver-socket.ts";
 import { type Finish, failureOf, type ProbeResult, reasonOf } from "./probe.ts";
+import { contextOf } from "./trusted-certificates.ts";
 
 const INVALID_REPLY = "login refused or invalid reply";
 
@@ -13,7 +14,7 @@ export async function pgsqlProbe(options: DatabaseProbeOptions, ...surplus: unde
 }
 
 async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish): Promise<() => boolean> {
-  const { port, user, pass, secureContext } = options;
+  const { port, user, pass } = options;
   // The socket already has its target. The driver needs this name to verify the certificate.
   const host = certificateName(options);
   const { default: pg } = await driver("pg", () => import("pg"));
@@ -29,7 +30,7 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
     ssl: usesTls(options) && {
       host,
       rejectUnauthorized: options.verify !== false,
-      ...(secureContext === undefined ? {} : { secureContext }),
+      secureContext: contextOf(options),
     },
     sslnegotiation: "postgres",
     client_encoding: "utf8",

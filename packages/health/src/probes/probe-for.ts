@@ -38,7 +38,8 @@ export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, se
     case "http": {
       const { method, headers, body, expect, contains, equals } = check;
       const request = { url: required("url"), method, headers, body, redirects: check.redirects ?? 0 };
-      const options = { ...request, expect, contains, equals, showsBody: isTrusted, ...common };
+      const name = typeof tls === "string" ? tls : undefined;
+      const options = { ...request, tls: name, expect, contains, equals, showsBody: isTrusted, ...common };
       return run(options, httpProbe);
     }
     case "mysql":

@@ -61,7 +61,7 @@ export interface ProbeOptions {
    * of the check.
    */
   readonly allow?: AllowAddress | undefined;
-  /** Trusted certificates for TLS connections; default: those of Node.js. */
+  /** Trusted certificates for TLS connections; default: those of Node.js and of the system. */
   readonly secureContext?: SecureContext | undefined;
   /** False accepts every certificate. Default: true. */
   readonly verify?: boolean | undefined;

@@ -1,6 +1,7 @@
 import { accepts, checkNoSurplus } from "@dister/types/internal/arguments";
 import { openConnection } from "./connection.ts";
-import { HOST_CHECKS, type HostOptions } from "./driver-socket.ts";
+import { HOST_CHECKS, type HostOptions, usesTls } from "./driver-socket.ts";
+import { tryPort } from "./port-attempt.ts";
 import { type ProbeResult, runProbe } from "./probe.ts";
 
 /** The target of {@link tcpProbe}. With `tls`, the handshake must succeed too. */
@@ -9,7 +10,8 @@ export type TcpProbeOptions = HostOptions;
 const checkOptions = accepts.fields<TcpProbeOptions>(HOST_CHECKS);
 
 /**
- * Connects and closes without sending data: ok if the connection opens and, with `tls`, the certificate is valid.
+ * Ok if the port accepts connections and, with `tls`, the certificate is valid. It sends no data. On Linux, a probe without `tls`
+ * ends before TCP's handshake is complete, so the program behind the port sees no connection.
  * @example
  * ```js
  * const { ok, failure, latencyMs } = await tcpProbe({ host: "127.0.0.1", port: 5432, timeoutMs: 2_000 });
@@ -19,6 +21,8 @@ export async function tcpProbe(options: TcpProbeOptions, ...surplus: undefined[]
   checkNoSurplus(surplus);
   checkOptions("options", options);
   return runProbe(options, (finish) =>
-    openConnection(options, finish, { onOpen: () => finish("passed", "connected") }),
+    usesTls(options)
+      ? openConnection(options, finish, { onOpen: () => finish("passed", "connected") })
+      : tryPort(options, finish),
   );
 }

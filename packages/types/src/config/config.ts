@@ -77,7 +77,9 @@ const ChecksSchema = z.strictObject({
     .string()
     .max(4_096)
     .default("")
-    .describe("PEM file with additional CA certificates for checks with https or `tls`; empty: only public CAs."),
+    .describe(
+      "PEM file with additional CA certificates for checks with https or `tls`; empty: only the CAs of Node.js and of the system.",
+    ),
   observers: z
     .int()
     .min(1)

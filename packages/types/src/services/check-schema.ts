@@ -57,7 +57,7 @@ export const CHECK_FIELDS = {
     .union([z.boolean(), hostName], { error: "true, false, or the name in the certificate" })
     .optional()
     .describe(
-      "true: the check uses TLS. A name: also expects this name in the certificate instead of `host`. For `tcp`, `mysql`, `pgsql`, `redis`, and `grpc`.",
+      "true: the check uses TLS. A name: also expects this name in the certificate instead of `host`. For `tcp`, `mysql`, `pgsql`, `redis`, and `grpc`. An `http` check with an https `url` can have a name.",
     ),
   verify: boolean
     .optional()

@@ -17,7 +17,7 @@ const REQUEST = ["url", "method", "headers", "body", "redirects", "expect", "con
 /** The types of checks. `probeFor` of `@dister/health` runs them. */
 export const CHECK_TYPES = {
   tcp: { needs: ["host", "port"], fields: CONNECTING },
-  http: { needs: ["url"], fields: [...REQUEST, "host", "port", "verify", ...TIMING] },
+  http: { needs: ["url"], fields: [...REQUEST, ...CONNECTING] },
   mysql: { needs: ["host", "port", "user"], fields: DATABASE },
   pgsql: { needs: ["host", "port", "user"], fields: DATABASE },
   redis: { needs: ["host", "port"], fields: ["user", "pass", ...CONNECTING] },

@@ -189,6 +189,7 @@ describe("the type of a check", () => {
     ["redis", { host: "h", port: 1, tls: "a b" }, "tls"],
     ["redis", { host: "h", port: 1, tls: 1 }, "tls"],
     ["http", { url: "https://h/", tls: true }, "tls"],
+    ["http", { url: "http://h/", tls: "h" }, "tls"],
   ])("type %s with %j is rejected at %s", (type, fields, field) => {
     expect(reads(type, fields)).toBe(field);
   });
@@ -222,7 +223,7 @@ it("the setting lastResort is refused on an instance, where only the mark of a r
 describe("the fields of each type of check", () => {
   const SAMPLES: Record<Exclude<keyof typeof CHECK_FIELDS, "type">, unknown> = {
     ...{ id: "a", name: "a", notes: "a", host: "h", port: 2, user: "a", pass: "a", database: "a" },
-    ...{ tls: true, verify: false, loopback: false, service: "a", script: "a", result: "exit-code" },
+    ...{ tls: "a", verify: false, loopback: false, service: "a", script: "a", result: "exit-code" },
     ...{
       url: "/a",
       method: "PUT",
@@ -243,7 +244,8 @@ describe("the fields of each type of check", () => {
   it.each(CHECK_TYPE_NAMES)("a %s check accepts its own fields, and refuses each other one by name", (type) => {
     for (const [field, value] of Object.entries(SAMPLES)) {
       const expected = hasCheckField(type, field) ? /^$/ : new RegExp(`checks.0.${field}.*no value for type ${type}`);
-      expect(errorWith(type, { [field]: value }), field).toMatch(expected);
+      const needed = type === "http" && field === "tls" ? { url: "https://h/" } : {};
+      expect(errorWith(type, { ...needed, [field]: value }), field).toMatch(expected);
     }
   });
 

@@ -37,7 +37,6 @@ function isNoValue(field: string, value: unknown): boolean {
 }
 
 const HTTP_ADVICE: Readonly<Record<string, string>> = {
-  tls: "; an http check uses TLS with an https address",
   user: "; an http check sends a login in headers, as Authorization",
 };
 
@@ -52,6 +51,8 @@ function validateFields(check: CheckConfig, reject: (field: string, expected: st
       `no value for type ${type}. Remove ${field}, or use the type ${checkTypesWith(field).join(", ")}${advice}`,
     );
   }
+  if (type === "http" && check.tls && (check.tls === true || !/^https:/i.test(url ?? "")))
+    reject("tls", "no value, or the name in the certificate; an http check uses TLS with an https address");
   if (url === undefined || url.startsWith("/")) return;
   for (const field of ["host", "port"] as const)
     if (check[field] !== undefined) reject(field, "no value unless url is a path");

@@ -22,7 +22,7 @@ export interface CheckerOptions {
    * @internal
    */
   readonly loopbackNames?: readonly string[];
-  /** Trusted certificates; null: those of Node.js. */
+  /** Trusted certificates; null: those of Node.js and of the system. */
   readonly secureContext: SecureContext | null;
   /** Maximum number of pending checks on this node: each holds a file descriptor. */
   readonly openMax: number;
@@ -160,7 +160,7 @@ export class Checker {
   }
 
   /**
-   * Opens one connection to a port, and closes it without sending data. The result is `notRun` for an address that checks may not
+   * Finds out once whether a port accepts connections, as a `tcp` check does. The result is `notRun` for an address that checks may not
    * use, and for a name that means this machine.
    */
   connect({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> {

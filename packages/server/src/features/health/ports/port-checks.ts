@@ -14,7 +14,7 @@ import type { ReachablePorts } from "./reachable-ports.ts";
 const CONNECTIONS_PER_SECOND = 500;
 /**
  * The shortest pause between two connections to a port, in milliseconds. The pause grows to a tenth of the silence, so that even a
- * lease of an hour costs a program fewer than the 100 bare connections after which MySQL blocks a host.
+ * lease of an hour costs fewer than the 100 bare connections after which MySQL blocks a host, where a program sees them.
  */
 const PAUSE_MS_MIN = 500;
 const PAUSES_PER_SILENCE = 10;

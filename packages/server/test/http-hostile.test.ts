@@ -413,7 +413,8 @@ describe("ambiguous requests (X14)", () => {
     expect(replies.map(({ status }) => status)).toEqual([100, 200]);
   });
 
-  it("HTTP/1.0 is supported", async () => {
+  it("HTTP/1.0 is supported, also without a host, as load balancers send it", async () => {
+    expect((await exchange(node.url, ["GET /health/live HTTP/1.0", "", ""])).status).toBe(200);
     expect((await exchange(node.url, ["GET /health/live HTTP/1.0", "Host: localhost", "", ""])).status).toBe(200);
   });
 });

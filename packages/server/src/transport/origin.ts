@@ -35,7 +35,8 @@ export function allowedOrigin(
   const { host = "", origin } = headers;
   const name = hostName(host);
   const isKnown = name === "localhost" || (isIP(name) !== 0 && !DISGUISED_LOOPBACK.test(name));
-  if (!isKnown && !options.hosts.includes(name)) {
+  // A browser always sends the header. The health checks of HAProxy and other load balancers use HTTP/1.0 without it.
+  if (headers.host !== undefined && !isKnown && !options.hosts.includes(name)) {
     throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: `host ${JSON.stringify(name)} is not in Api.hosts` });
   }
   if (origin === undefined || isOwnOrigin(origin, host, socket)) {

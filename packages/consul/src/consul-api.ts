@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { type Clock, DisterError, isDisterError, LIMITS, type Logger, type Rng } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, type Logger, type Rng } from "@dister/types";
 import {
   type AccountName,
   type AdapterReply,
@@ -17,23 +17,25 @@ import { assertDefaultScope } from "./base/known-fields.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import type { ConsulCall } from "./calls/call.ts";
 import { Catalog } from "./calls/catalog.ts";
+import { type OwnResultComponents, OwnResults } from "./calls/own-results.ts";
 import { assertPathName } from "./calls/path-name.ts";
 import type { Routes } from "./calls/route.ts";
 import { kvRoutes } from "./kv/kv-routes.ts";
 import { sessionRoutes } from "./kv/session-routes.ts";
 import { briefingRoutes } from "./outage/briefing.ts";
 import { confirmationRoutes } from "./outage/confirmation.ts";
+import { agentHealthRoutes } from "./services/agent-health-routes.ts";
 import { agentRoutes } from "./services/agent-routes.ts";
 import { catalogReads } from "./services/catalog-reads.ts";
 import { catalogRoutes } from "./services/catalog-routes.ts";
 import { type Daemon, daemonRoutes } from "./services/daemon-routes.ts";
 import { healthRoutes } from "./services/health-routes.ts";
+import { urlWithFormat } from "./services/instance-health.ts";
 import { Registrar } from "./services/registrar.ts";
 import { statusRoutes } from "./services/status-routes.ts";
 
-export interface ConsulComponents {
+export interface ConsulComponents extends OwnResultComponents {
   readonly backend: Backend;
-  readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
   /**
@@ -76,13 +78,19 @@ export class ConsulApi implements HttpAdapter {
     this.#components = components;
     this.#queries = new BlockingQueries(components);
     this.#catalog = new Catalog(components.backend, datacenter);
-    const parts = { backend, catalog: this.#catalog, indexes: this.#queries.indexes };
+    const parts = {
+      backend,
+      catalog: this.#catalog,
+      indexes: this.#queries.indexes,
+      ownResults: new OwnResults(components),
+    };
     const registrar = new Registrar(parts);
     for (const routesOf of [
       statusRoutes,
       kvRoutes,
       sessionRoutes,
       agentRoutes,
+      agentHealthRoutes,
       catalogRoutes,
       catalogReads,
       healthRoutes,
@@ -105,7 +113,7 @@ export class ConsulApi implements HttpAdapter {
     const location = cleanedUrl(request.url);
     if (location !== undefined) return { status: 301, headers: { Location: location }, body: [] };
     try {
-      const { route, handler, name, query } = this.#match(request);
+      const { route, handler, name, query } = this.#match(request.method, urlWithFormat(request));
       const secret = secretOf(request, query);
       access = backend.open({ ...request.caller, secret }, route);
       // A caller on another machine, or behind a proxy, always needs a token for a list.
@@ -122,6 +130,7 @@ export class ConsulApi implements HttpAdapter {
         name,
         query,
         access,
+        isRelayed: request.node !== undefined,
         address: request.caller.address,
         secret,
         body,
@@ -151,7 +160,7 @@ export class ConsulApi implements HttpAdapter {
     this.#catalog.stop();
   }
 
-  #match({ method, url }: AdapterRequest) {
+  #match(method: string, url: string) {
     const encoded = pathOf(url);
     const rest = encoded.startsWith("/v1/") ? decodedPath(encoded.slice("/v1/".length)) : "";
     const path = this.#handlers.has(rest) ? rest : this.#prefixOf(`${rest}/`);

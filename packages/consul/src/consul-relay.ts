@@ -5,6 +5,7 @@ import { decodedPath } from "./base/ids.ts";
 import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
 import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
+import { urlWithFormat } from "./services/instance-health.ts";
 
 /**
  * Writes that are safe to repeat, because a second execution has the same result. Deregistering at the agent is excluded, because
@@ -34,7 +35,7 @@ export class ConsulRelay implements HttpAdapter {
 
   async handle(request: AdapterRequest): Promise<AdapterReply> {
     // Remove the token from the URL. It is sent separately, and only over connections where others cannot read it.
-    const url = request.url.replaceAll(TOKEN, "");
+    const url = urlWithFormat(request).replaceAll(TOKEN, "");
     const [path = ""] = url.split("?", 1);
     const route = NAMED_ROUTE.exec(path)?.[0] ?? path;
     const method =

@@ -12,6 +12,7 @@ import {
 } from "@dister/types";
 import { type Backend, DEFAULT_PORTS } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
+import type { OwnResult } from "../src/calls/own-results.ts";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
 import { rightsOf } from "./rights.ts";
 
@@ -35,6 +36,8 @@ export class Agent {
   beforeWrite: (() => Promise<unknown>) | undefined;
   /** Without this, no instance has an agent. */
   joinAgent: (() => Promise<string>) | undefined;
+  /** What every probe of the node's agent has found. */
+  probeResult: OwnResult | undefined;
 
   static async open(options?: ConsulOptions): Promise<Agent> {
     const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
@@ -64,7 +67,13 @@ export class Agent {
       report: async () => undefined,
     };
     this.#api = new ConsulApi(
-      { backend: this.backend, clock: this.clock, rng: { next: () => 0.999 }, logger: NO_LOGGER },
+      {
+        backend: this.backend,
+        clock: this.clock,
+        rng: { next: () => 0.999 },
+        logger: NO_LOGGER,
+        resultOf: () => this.probeResult,
+      },
       options,
     );
   }
@@ -84,7 +93,11 @@ export class Agent {
   async call(
     line: string,
     given: unknown = "",
-    { signal = new AbortController().signal, address = "127.0.0.1" }: { signal?: AbortSignal; address?: string } = {},
+    {
+      signal = new AbortController().signal,
+      address = "127.0.0.1",
+      accept,
+    }: { signal?: AbortSignal; address?: string; accept?: string } = {},
   ) {
     const [method, path] = line.split(" ") as [string, string];
     const sent = Buffer.isBuffer(given)
@@ -94,7 +107,7 @@ export class Agent {
     const { status, headers, body, bodyKey } = await this.#api.handle({
       method,
       url: `/v1/${path}`,
-      headers: {},
+      headers: accept === undefined ? {} : { accept },
       caller,
       signal,
       body: async () => sent,

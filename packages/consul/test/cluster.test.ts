@@ -43,7 +43,7 @@ test("the health of a service at the agent is in the status of the reply", async
   await new Agent(agent.store, 1).json(REGISTER, { Name: "elsewhere" });
   const read = (path: string) => agent.call(`GET agent/health/service/${path}`);
   expect(await read("id/up?format=text")).toMatchObject({ status: 200, text: "passing" });
-  expect(JSON.parse((await read("id/down")).text)).toMatchObject({ AggregatedStatus: "critical", Checks: [{}] });
+  expect(JSON.parse((await read("id/down")).text)).toMatchObject({ AggregatedStatus: "maintenance", Checks: [{}] });
   const { status, text } = await read("name/web");
   expect([status, JSON.parse(text)]).toMatchObject([503, [{ Service: { ID: "up" } }, { Service: { ID: "down" } }]]);
   for (const path of ["id/elsewhere", "name/elsewhere"]) expect((await read(path)).status).toBe(404);

@@ -4,6 +4,7 @@ import type { AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { onTestFinished } from "vitest";
 import { errorReply, nameTaken } from "../src/base/errors.ts";
+import type { OwnResult } from "../src/calls/own-results.ts";
 import { KeepingRelay } from "../src/index.ts";
 import type { Agent } from "./agent.ts";
 
@@ -23,6 +24,8 @@ export class CutAgent {
   /** What the heartbeats say about the instances of the agent. */
   instancesVersion = "";
   latencyMs = 0;
+  /** What every probe of the agent has found. */
+  probeResult: OwnResult | undefined;
   #server: Agent;
   readonly #token: string | undefined;
   #link: Link = "up";
@@ -68,6 +71,7 @@ export class CutAgent {
         rules: () => (["up", "name taken"].includes(this.#link) ? this.rules : undefined),
         cluster: () => this.cluster,
         instancesVersion: () => this.instancesVersion,
+        resultOf: () => this.probeResult,
         relay: { identify: ({ secret }) => ({ account: undefined, secret }), send: (request) => this.#send(request) },
       },
       this.#token,

@@ -43,7 +43,7 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
   const load = async (): Promise<HttpAdapter> => {
     const { ConsulApi } = await import("@dister/consul");
     return new ConsulApi(
-      { ...parts, backend, daemon: daemonOf(agents.own, parts) },
+      { ...parts, backend, daemon: daemonOf(agents.own, parts), resultOf: (key) => agents.own.resultOf(key) },
       { datacenter, legacyGet: Consul.legacyGet },
     );
   };
@@ -93,6 +93,7 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
       rules: () => node.rulesLogId,
       cluster: () => node.cluster,
       instancesVersion: () => node.agent.instancesVersion,
+      resultOf: (key: string) => node.agent.resultOf(key),
     };
     const relay = new KeepingRelay({ ...parts, ...followed, file, relay: node.relay }, Agent.token || undefined);
     await relay.start();

@@ -178,7 +178,7 @@ const FIELDS: Difference[] = [
     reason: "an agent has no state of its own: wait with `index` at `catalog/node/`",
     lines: [
       /^GET agent\/\S+ \| \S+\.((Create|Modify)Index \| (0|missing) \| "\(index\)"|Datacenter \| missing \| "dc1")$/,
-      /^GET agent\/health\S+ \| \S+\.Type \| "" \| "ttl"$/,
+      /^GET agent\/health\S+ \| \S+\.Type \| "" \| "(ttl|maintenance)"$/,
       /^GET agent\/service\/\S+ \| body\.ContentHash \| .* \| missing$/,
       /^GET agent\/service\/queue\?hash\S+ \| status \| 200 \| 400$/,
     ],

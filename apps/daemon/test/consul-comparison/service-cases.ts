@@ -90,6 +90,7 @@ export async function checks(agent: Recorder): Promise<void> {
   await agent.send("PUT agent/check/register", { Name: "added", ServiceID: "api", TTL, Status: "warning" });
   await agent.send("PUT agent/check/register", { ID: "disk", Name: "Disk", TTL });
   await agent.get("health/node/node2", "health/service/api", "health/service/api?passing=false");
+  await agent.get("agent/health/service/id/api");
   await agent.send("PUT agent/check/deregister/disk");
   await agent.send(REGISTER, { Name: "api", Tags: ["v1"], Check: { TTL, CheckID: "ready", Status: "passing" } });
   await agent.get("health/checks/api");
@@ -109,6 +110,7 @@ export async function maintenance(agent: Recorder): Promise<void> {
   for (const path of writes) {
     await agent.send(`PUT agent/${path}`);
     await agent.get("health/state/critical", "health/service/shop?passing");
+    await agent.get("agent/health/service/name/shop", "agent/health/service/id/shop?format=text");
   }
   await agent.prepare("PUT agent/maintenance?enable=false");
   await removeServices(agent, "shop");

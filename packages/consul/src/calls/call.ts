@@ -11,6 +11,8 @@ export interface ConsulCall {
   /** The token as it was sent. */
   readonly secret: string | undefined;
   readonly access: BackendCall;
+  /** True if the request has arrived at a client node. */
+  readonly isRelayed: boolean;
   /** Returns the current record of the node at which the request has arrived. */
   readonly node: () => CatalogNode;
   /**

@@ -3,6 +3,7 @@ import type { AdapterReply, Backend, BodyKey, Permission, Right } from "@dister/
 import type { ConsulCall } from "./call.ts";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
+import type { OwnResults } from "./own-results.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** A read that can wait for a change of its result. */
@@ -42,6 +43,7 @@ export interface RouteParts {
   readonly backend: Backend;
   readonly catalog: Catalog;
   readonly indexes: ChangeIndexes;
+  readonly ownResults: OwnResults;
 }
 
 export const EMPTY: AdapterReply = Object.freeze({ status: 200, headers: {}, body: [] });

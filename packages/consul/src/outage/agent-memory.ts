@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import { isExpired } from "@dister/model/access";
-import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
+import { DisterError, LIMITS, type Logger } from "@dister/types";
 import { type AdapterReply, ANONYMOUS, assertNotNewer } from "@dister/types/internal";
+import { type OwnResultComponents, OwnResults } from "../calls/own-results.ts";
+import { REASON_HEADER } from "../services/instance-health.ts";
 import type { AcceptedRequests, Written } from "./accepted-requests.ts";
 import type { Inventory, ListedCheck, Rights } from "./briefing.ts";
 import { isReport, LocalCall, type LocalRequest, type Sent } from "./local-call.ts";
@@ -9,7 +11,7 @@ import { isReport, LocalCall, type LocalRequest, type Sent } from "./local-call.
 const FILE_VERSION = 1;
 const EXPIRED = { Status: "critical", Output: "TTL expired" } as const;
 
-export interface MemoryComponents {
+export interface MemoryComponents extends OwnResultComponents {
   /**
    * The file that stores the data from which the agent answers during an outage. Only the daemon's user must be able to read it,
    * because the queued requests in it contain tokens.
@@ -20,7 +22,6 @@ export interface MemoryComponents {
     /** Replaces the file atomically and durably. */
     write(text: string): Promise<void>;
   };
-  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -54,11 +55,13 @@ export class AgentMemory {
   /** The rights of each token, by its hash. `rules` is the version of the cluster's access rules from which they were derived. */
   rights = new Map<string, Rights & { readonly rules: number }>();
   readonly #components: MemoryComponents;
+  readonly ownResults: OwnResults;
   #savedText = this.#text();
   #saving = Promise.resolve();
 
   constructor(components: MemoryComponents) {
     this.#components = components;
+    this.ownResults = new OwnResults(components);
   }
 
   /** Loads the file. An unusable file is logged, and counts as empty. */
@@ -116,7 +119,7 @@ export class AgentMemory {
         { got: "none" },
         { message: "this request needs a token. Send it in the header Authorization: Bearer" },
       );
-    const before = this.#withExpiredChecks();
+    const before = this.#withOwnResults();
     const call = new LocalCall(before, rights);
     const reply = call.run(request, sent.body);
     if (call.inventory === before) return reply;
@@ -126,6 +129,7 @@ export class AgentMemory {
     if (rights.hasTokens) assertRoom(own, LIMITS.agentKeptBytesMax / 2);
     this.inventory = call.inventory;
     this.kept = kept;
+    this.#noteReports(call);
     await this.save();
     return reply;
   }
@@ -140,8 +144,20 @@ export class AgentMemory {
     try {
       call.run(request, body);
       this.inventory = call.inventory;
+      this.#noteReports(call);
     } catch {
       // The inventory is behind the server, and the next briefing corrects it.
+    }
+  }
+
+  /** Whether the inventory gives another health to a service than the reply of a server does. */
+  contradicts(request: LocalRequest, { secret }: Sent, { headers }: AdapterReply): boolean {
+    if (!this.canAnswer(secret)) return false;
+    try {
+      const own = new LocalCall(this.inventory!, this.rightsOf(secret)!).run(request, "");
+      return own.headers[REASON_HEADER] !== headers[REASON_HEADER];
+    } catch {
+      return REASON_HEADER in headers;
     }
   }
 
@@ -195,11 +211,22 @@ export class AgentMemory {
     return report !== undefined && (wallMs < report.wallMs || wallMs >= report.wallMs + report.ttlMs);
   }
 
-  #withExpiredChecks(): Inventory {
+  #noteReports({ reported }: LocalCall): void {
+    for (const { shown, ttlMs } of reported) {
+      this.ownResults.reported(shown.CheckID, { status: shown.Status, output: shown.Output }, ttlMs!);
+    }
+  }
+
+  /** Returns the inventory with the results that this node has. After a restart, only the kept reports show when a TTL ends. */
+  #withOwnResults(): Inventory {
     const expired = new Set(this.kept.filter((one) => this.#isOutdated(one)).map(({ report }) => report!.checkId));
-    const checks = this.inventory!.checks.map((check) =>
-      expired.has(check.shown.CheckID) ? { ...check, shown: { ...check.shown, ...EXPIRED } } : check,
-    );
+    const checks = this.inventory!.checks.map((check) => {
+      const { shown } = check;
+      return {
+        ...check,
+        shown: expired.has(shown.CheckID) ? { ...shown, ...EXPIRED } : this.ownResults.appliedTo(shown, check),
+      };
+    });
     return { ...this.inventory!, checks };
   }
 

@@ -3,8 +3,9 @@
 
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types/internal";
+import { type CheckSource, sourceOf } from "../calls/own-results.ts";
 import { json, type RouteParts, type Routes } from "../calls/route.ts";
-import { checkIdsOf, type Entry, SERF_CHECK } from "../definitions/checks.ts";
+import { type Entry, SERF_CHECK } from "../definitions/checks.ts";
 import { viewSelf } from "../services/status-routes.ts";
 import { CheckViews, type viewCheck, viewService } from "../services/views.ts";
 
@@ -25,12 +26,10 @@ export interface Listed<Shown> {
   readonly shown: Shown;
   /** The name of the service in dister. Rights apply to this name. */
   readonly scope: string;
-  /** The TTL in milliseconds, if this is a TTL check. */
-  readonly ttlMs?: number | undefined;
 }
 
 export type ListedService = Listed<ReturnType<typeof viewService>>;
-export type ListedCheck = Listed<ReturnType<typeof viewCheck>>;
+export type ListedCheck = Listed<ReturnType<typeof viewCheck>> & CheckSource;
 
 /** A machine with its services and checks. It contains no secrets of checks. */
 export interface Inventory {
@@ -84,12 +83,11 @@ export function hasRight({ prefixes, exactRules }: Rights, right: Right, name = 
 }
 
 /**
- * Combines a check, as the Consul API shows it, with its TTL and with the name of its service in dister.
+ * Combines a check, as the Consul API shows it, with its TTL or the key of its probe, and with the name of its service in dister.
  * @param entry - the instance to which the check belongs.
  */
 export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefined): ListedCheck {
-  const ttl = entry?.instance.checks?.[checkIdsOf(entry).indexOf(shown.CheckID)]?.ttlMs;
-  return { shown, scope: entry?.service.name ?? NODE_CHECKS_SERVICE, ttlMs: Number(ttl) || undefined };
+  return { shown, scope: entry?.service.name ?? NODE_CHECKS_SERVICE, ...sourceOf(shown.CheckID, entry) };
 }
 
 function inventoryOf(node: CatalogNode, parts: RouteParts): Inventory {

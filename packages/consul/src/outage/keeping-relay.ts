@@ -3,11 +3,12 @@ import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
+import { REASON_HEADER } from "../services/instance-health.ts";
 import { AcceptedRequests, type Written } from "./accepted-requests.ts";
 import { AgentMemory, keyOf, type MemoryComponents } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
 import { type Confirmation, confirmationOf } from "./confirmation.ts";
-import { localRequestOf, type Sent } from "./local-call.ts";
+import { asksForHealth, type LocalRequest, localRequestOf, type Sent } from "./local-call.ts";
 
 /** Milliseconds between two rounds of background work. A waiting request looks at the connection every `POLL_MS`. */
 const ROUND_MS = 1_000;
@@ -24,6 +25,8 @@ const OUTAGE_MS_MIN = 1_500;
 const DELIVERY_WAIT_MS = 2_000;
 /** How often the inventory is refreshed while a server answers, in milliseconds. */
 const BRIEFING_MS = 10_000;
+/** How long a request for the health of a service waits for a server, in milliseconds. A load balancer takes a late reply for a failure. */
+const HEALTH_WAIT_MS = 400;
 
 interface Answer extends Pick<AdapterReply, "status" | "logId"> {
   readonly text: string;
@@ -74,6 +77,10 @@ export class KeepingRelay implements AdapterRelay {
   #connectedMs: number;
   #deliveredMs = 0;
   #briefingDueMs = 0;
+  /** True if a server's reply has contradicted the inventory since the last fetch began. */
+  #isContradicted = false;
+  /** The last refresh of the inventory. They run one at a time, so that an older briefing cannot replace a newer one. */
+  #refreshing = Promise.resolve();
   /** The number of writes that a server has accepted directly, without having been queued during an outage. */
   #writeCount = 0;
 
@@ -115,11 +122,12 @@ export class KeepingRelay implements AdapterRelay {
     const { method, url, secret, body } = request;
     if (!url.startsWith("/v1/agent/")) return relay.send(request);
     this.#noticeRestore();
+    const local = localRequestOf(method, url);
+    if (local !== undefined && asksForHealth(local)) return this.#sendForHealth(request, local);
     const startMs = clock.nowMs();
     const endMs = () => (method === "GET" ? startMs : Math.max(startMs, this.#deliveredMs)) + DELIVERY_WAIT_MS;
     while (memory.kept.length > 0 && !this.#isCutOff() && clock.nowMs() < endMs()) await sleep(clock, POLL_MS);
 
-    const local = localRequestOf(method, url);
     const sent = { url, secret, body: Buffer.from(body).toString() };
     const canAnswer = () =>
       local !== undefined && body.length <= LIMITS.consulBodyBytesMax && isUtf8(body) && memory.canAnswer(secret);
@@ -140,17 +148,46 @@ export class KeepingRelay implements AdapterRelay {
       this.#accepted.add({ ...sent, logId: reply.logId }, clock.wallMs());
       this.#noticeRestore();
     }
-    if (memory.rightsOf(secret) === undefined) await this.#brief(secret).catch(() => undefined);
-    else if (memory.rights.has(keyOf(secret))) this.#secrets.set(keyOf(secret), secret);
+    await this.#rememberToken(secret);
     if (method !== "GET") memory.applied(local, sent);
     return reply;
   }
 
+  /** Answers a request under `agent/health`: by a server if one replies at once, and otherwise from this node's own results. */
+  async #sendForHealth(request: RelayedRequest, local: LocalRequest): Promise<AdapterReply> {
+    const { clock } = this.#components;
+    const memory = this.#memory;
+    const sent = { url: request.url, secret: request.secret, body: "" };
+    const canAnswer = (): boolean => memory.canAnswer(sent.secret);
+    if (canAnswer() && (memory.kept.length > 0 || this.#isCutOff())) return memory.answer(local, sent);
+    const reply = await this.#attempt(request, canAnswer, clock.nowMs() + HEALTH_WAIT_MS);
+    if (reply === undefined) return memory.answer(local, sent);
+    if (!(REASON_HEADER in reply.headers) && reply.status !== 404) return reply;
+    await this.#rememberToken(sent.secret);
+    if (!memory.contradicts(local, sent, reply)) return reply;
+    // The inventory learns of a drain before the caller does, so that an outage cannot take the drain back.
+    this.#isContradicted = true;
+    const ended = new AbortController();
+    await Promise.race([this.#refreshInTurn().catch(() => undefined), sleep(clock, HEALTH_WAIT_MS, ended.signal)]);
+    ended.abort();
+    return reply;
+  }
+
+  /** Stores the rights of a token that a server has accepted, so that the token works during an outage. */
+  async #rememberToken(secret: string | undefined): Promise<void> {
+    if (this.#memory.rightsOf(secret) === undefined) await this.#brief(secret).catch(() => undefined);
+    else if (this.#memory.rights.has(keyOf(secret))) this.#secrets.set(keyOf(secret), secret);
+  }
+
   /**
-   * Sends a request to a server, and returns the reply. Returns undefined if an outage has begun meanwhile, and this node can
+   * Sends a request to a server, and returns the reply. Returns undefined if an outage has begun meanwhile or `endMs` has passed, and this node can
    * answer from its own copy of the data.
    */
-  async #attempt(request: RelayedRequest, canAnswer: () => boolean): Promise<AdapterReply | undefined> {
+  async #attempt(
+    request: RelayedRequest,
+    canAnswer: () => boolean,
+    endMs = Number.POSITIVE_INFINITY,
+  ): Promise<AdapterReply | undefined> {
     const { relay, clock } = this.#components;
     const ended = new AbortController();
     const abandoned = new AbortController();
@@ -161,7 +198,7 @@ export class KeepingRelay implements AdapterRelay {
       this.#abandoned.delete(attempt);
     });
     while (!ended.signal.aborted) {
-      if (this.#isCutOff() && canAnswer()) {
+      if ((this.#isCutOff() || clock.nowMs() >= endMs) && canAnswer()) {
         if (request.method !== "GET") this.#abandoned.add(attempt);
         abandoned.abort();
         return undefined;
@@ -213,14 +250,21 @@ export class KeepingRelay implements AdapterRelay {
       if (this.#secrets.has(key)) await this.#brief(this.#secrets.get(key));
       else memory.rights.delete(key);
     }
-    await this.#refreshInventory();
+    await this.#refreshInTurn();
+  }
+
+  #refreshInTurn(): Promise<void> {
+    const refresh = (): Promise<void> => this.#refreshInventory();
+    this.#refreshing = this.#refreshing.then(refresh, refresh);
+    return this.#refreshing;
   }
 
   async #refreshInventory(): Promise<void> {
     const { instancesVersion, clock } = this.#components;
     const memory = this.#memory;
     const version = instancesVersion();
-    if (clock.nowMs() < this.#briefingDueMs && version === this.#instancesVersion) return;
+    if (clock.nowMs() < this.#briefingDueMs && version === this.#instancesVersion && !this.#isContradicted) return;
+    this.#isContradicted = false;
     const writeCount = this.#writeCount;
     const cluster = this.#cluster;
     const briefing = await this.#brief(this.#agentSecret(), "?inventory");
@@ -228,6 +272,7 @@ export class KeepingRelay implements AdapterRelay {
     // Discard the briefing if a write was acknowledged in the meantime, because the briefing may lack it.
     if (this.#writeCount !== writeCount || memory.kept.length > 0 || this.#cluster !== cluster) return;
     memory.inventory = briefing?.inventory;
+    memory.ownResults.forgetEnded();
     if (briefing?.inventory !== undefined) this.#accepted.follow(briefing.inventory, briefing.logId);
     this.#briefingDueMs = clock.nowMs() + BRIEFING_MS;
     this.#instancesVersion = version;

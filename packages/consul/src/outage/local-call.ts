@@ -22,6 +22,7 @@ import { assertPlainService, Draft } from "../definitions/draft.ts";
 import { Filter } from "../filter/filter.ts";
 import { SELECTORS } from "../filter/selectors.ts";
 import { reasonOf, replacesChecks, unknownId, updatedStatus } from "../services/agent-routes.ts";
+import { checksOfInstance, type HealthRequest, healthReply } from "../services/instance-health.ts";
 import { oneLine } from "../services/registrar.ts";
 import { viewCheck, viewService } from "../services/views.ts";
 import {
@@ -33,7 +34,8 @@ import {
   type Rights,
 } from "./briefing.ts";
 
-const READS = /^GET \/v1\/agent\/(self$|services$|checks$|service\/(?!register$|deregister\/|maintenance\/))(.*)/;
+const READS =
+  /^GET \/v1\/agent\/(self$|services$|checks$|health\/service\/(?:id|name)\/|service\/(?!register$|deregister\/|maintenance\/))(.*)/;
 const WRITES =
   /^PUT \/v1\/agent\/(maintenance$|(?:service|check)\/(?:register$|deregister\/)|service\/maintenance\/|check\/(?:pass|warn|fail|update)\/)(.*)/;
 
@@ -61,6 +63,11 @@ export function localRequestOf(method: string, url: string): LocalRequest | unde
 /** Whether a request reports the status of a TTL check. */
 export function isReport({ route }: LocalRequest): boolean {
   return /^check\/(?:pass|warn|fail|update)\//.test(route);
+}
+
+/** Whether a request asks for the health of a service. */
+export function asksForHealth({ route }: LocalRequest): boolean {
+  return route.startsWith("health/");
 }
 
 /**
@@ -117,6 +124,15 @@ export class LocalCall {
     if (route === "checks") {
       const selected = new Filter({ query }, SELECTORS.check).select(checks.filter(isVisible), ({ shown }) => [shown]);
       return jsonFields(selected, (some) => some.map((one) => [one.CheckID, one]));
+    }
+    if (asksForHealth({ route, id, query })) {
+      const by = route === "health/service/id/" ? "id" : "name";
+      const onMachine = checks.map(({ shown }) => shown);
+      const instances = this.#servicesBy(by, id).map((one) => ({
+        Service: view(one),
+        Checks: checksOfInstance(one.shown.ID, onMachine),
+      }));
+      return healthReply({ by, name: id, query }, instances);
     }
     if (route === "service/") return json(view(this.#service(id, "service:read")));
     return json({ ...self, Stats: { ...self.Stats, consul: { ...self.Stats.consul, leader_addr: "" } } });
@@ -193,7 +209,7 @@ export class LocalCall {
       const isKnown = old?.shown.ServiceID === this.serviceId && old.shown.Type === state.type;
       const current = isKnown ? { ...state, status: old.shown.Status, output: old.shown.Output } : state;
       const check = listedCheck(viewCheck(current, this.#node, entry), entry);
-      this.#setCheck(check);
+      this.#setCheck(isKnown ? { ...check, probeKey: old.probeKey } : check);
       if (!isKnown && check.ttlMs !== undefined) this.reported.push(check);
       return state.id;
     });
@@ -240,6 +256,17 @@ export class LocalCall {
     this.#require(right, service.scope);
     this.serviceId = id;
     return service;
+  }
+
+  /** Returns the services with an id or a name, if the caller can read them. An exact spelling of the name takes precedence. */
+  #servicesBy(by: HealthRequest["by"], name: string): ListedService[] {
+    const { services } = this.inventory;
+    const exact = services.filter(({ shown, scope }) => (by === "id" ? shown.ID : scope) === name);
+    const isAlike = ({ scope }: ListedService): boolean => by === "name" && foldedName(scope) === foldedName(name);
+    const found = exact.length > 0 ? exact : services.filter(isAlike);
+    for (const { scope } of found) this.#require("service:read", scope);
+    if (found.length === 0 && by === "name") this.#require("service:read", name);
+    return found;
   }
 
   #check(id: string): ListedCheck {

@@ -5,30 +5,19 @@ import type { Fields } from "../base/fields.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog, Lookup } from "../calls/catalog.ts";
-import { booleanOf, EMPTY, json, jsonFields, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
+import { booleanOf, EMPTY, json, jsonFields, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "../definitions/check-definition.ts";
-import {
-  type CheckStatus,
-  checkIdsOf,
-  checksOfEntry,
-  type Entry,
-  MAINTENANCE_ID,
-  SERF_CHECK,
-  STATUSES,
-} from "../definitions/checks.ts";
+import { type CheckStatus, checkIdsOf, type Entry, MAINTENANCE_ID, SERF_CHECK } from "../definitions/checks.ts";
 import { assertPlainService, Draft } from "../definitions/draft.ts";
 import { Filter } from "../filter/filter.ts";
 import { SELECTORS } from "../filter/selectors.ts";
-import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
+import { nameOf, oneLine, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
 import { CheckViews, viewService } from "./views.ts";
-
-/** The HTTP status for each health status, for load balancers that read only the status of a reply. */
-const HTTP_STATUS = { passing: 200, warning: 429, critical: 503 } as const;
 
 /** `/v1/agent`: the instances and checks that were registered at this node. */
 export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
-  return { ...changeRoutes(parts, registrar), ...reportRoutes(parts), ...readRoutes(parts), ...healthRoutes(parts) };
+  return { ...changeRoutes(parts, registrar), ...reportRoutes(parts), ...readRoutes(parts) };
 }
 
 function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
@@ -81,18 +70,26 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
   };
 }
 
-function reportRoutes({ backend, catalog }: RouteParts): Routes {
+function reportRoutes({ backend, catalog, ownResults }: RouteParts): Routes {
+  /** Finds the TTL check of a report, and notes the report for a time without a leader. */
+  const receive = async (call: ConsulCall, status: CheckStatus, output: string) => {
+    const entry = found(catalog, "check", call);
+    await call.access.require(writeNeeds([entry]));
+    const check = checksOf(entry.instance)[checkIdsOf(entry).indexOf(call.name)];
+    if (check?.type !== "ttl") throw new ConsulError(404, `CheckID "${call.name}" does not have associated TTL`);
+    if (!call.isRelayed) ownResults.reported(call.name, { status, output: oneLine(output) }, check.ttlMs!);
+    return reportOf(nameOf(entry), { check: check.id, status, output });
+  };
   const report = async (
     call: ConsulCall,
     status: CheckStatus,
     output = call.query.get("note") ?? "",
   ): Promise<AdapterReply> => {
+    // A refusal from an old state can be wrong, so only the second attempt decides the reply.
+    if (backend.freshness().isStale) await receive(call, status, output).catch(() => undefined);
     await backend.sync("linearizable");
-    const entry = found(catalog, "check", call);
-    await call.access.require(writeNeeds([entry]));
-    const check = checksOf(entry.instance)[checkIdsOf(entry).indexOf(call.name)];
-    if (check?.type !== "ttl") throw new ConsulError(404, `CheckID "${call.name}" does not have associated TTL`);
-    await backend.report([reportOf(nameOf(entry), { check: check.id, status, output })]);
+    await backend.report([await receive(call, status, output)]);
+    ownResults.forgetEnded();
     return EMPTY;
   };
   return {
@@ -138,40 +135,6 @@ function readRoutes(parts: RouteParts): Routes {
       return jsonFields(checks, (some) => some.map((one) => [one.CheckID, one]));
     },
   };
-}
-
-function healthRoutes(parts: RouteParts): Routes {
-  const { catalog } = parts;
-  const route =
-    (by: "id" | "name") =>
-    async ({ name, query, access, node: ownNode }: ConsulCall): Promise<AdapterReply> => {
-      await sync(parts);
-      const node = ownNode().name;
-      const entries =
-        by === "id"
-          ? [catalog.find({ kind: "service", id: name, node }, access) ?? []].flat()
-          : catalog.atNode(name, node);
-      const service = entries[0]?.service.name ?? (by === "name" ? name : undefined);
-      if (service !== undefined) await access.require([{ right: "service:read", name: service }]);
-      if (entries.length === 0) throw new ConsulError(404, `Service${by === "id" ? "Id" : "Name"} ${name} not found`);
-      const views = new CheckViews(catalog);
-      const view = (entry: Entry) => ({
-        AggregatedStatus: worstOf([entry]),
-        Service: { ...viewService(entry), Datacenter: catalog.datacenter },
-        Checks: views.ofEntry(entry),
-      });
-      const worst = worstOf(entries);
-      const data = by === "id" ? json(view(entries[0]!)) : jsonList(entries, (entry) => [view(entry)]);
-      const { headers, body } =
-        query.get("format") === "text" ? { headers: { "Content-Type": "text/plain" }, body: [worst] } : data;
-      return { status: HTTP_STATUS[worst], headers: { ...headers, "X-Consul-Reason": worst }, body };
-    };
-  return { "GET agent/health/service/id/": route("id"), "GET agent/health/service/name/": route("name") };
-}
-
-function worstOf(entries: readonly Entry[]): CheckStatus {
-  const statuses = new Set(entries.flatMap((entry) => checksOfEntry(entry).map(({ status }) => status)));
-  return STATUSES.findLast((status) => statuses.has(status)) ?? "passing";
 }
 
 /**

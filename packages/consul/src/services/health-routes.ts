@@ -60,7 +60,7 @@ function serviceHealth(call: ConsulCall, parts: RouteParts): Query {
     const views = new CheckViews(catalog);
     const elementsOf = (entry: Entry) => {
       const node = views.nodes.nodeOf(entry.instance);
-      const Checks = [...views.ofNode(node), ...views.ofEntry(entry)];
+      const Checks = views.ofInstance(entry);
       if (onlyPassing && Checks.some(({ Status }) => Status !== "passing")) return [];
       return [{ Node: viewNode(node, catalog.datacenter), Service: viewService(entry), Checks }];
     };

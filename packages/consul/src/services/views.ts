@@ -11,6 +11,7 @@ import {
   maintenanceCheck,
   SERF_CHECK,
 } from "../definitions/checks.ts";
+import { checksOfInstance } from "./instance-health.ts";
 
 export function nodeIdOf({ member, machine }: Pick<CatalogNode, "member" | "machine">): string {
   const id = (member?.id ?? machine?.agent)?.toLowerCase();
@@ -76,6 +77,12 @@ export class CheckViews {
   *ofAll(entries: Iterable<Entry>, nodes: readonly CatalogNode[]) {
     for (const node of nodes) yield this.ofNode(node);
     for (const entry of entries) yield this.ofEntry(entry);
+  }
+
+  /** Returns all checks that decide whether an instance is healthy, those of its node first. */
+  ofInstance(entry: Entry): ReturnType<typeof viewCheck>[] {
+    const onMachine = [...this.ofNode(this.nodes.nodeOf(entry.instance)), ...this.ofEntry(entry)];
+    return checksOfInstance(serviceIdOf(entry.instance), onMachine);
   }
 
   ofNode(node: CatalogNode) {

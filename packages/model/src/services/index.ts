@@ -16,6 +16,7 @@ export { lastInstancesWarning, machineServices } from "./machine-texts.ts";
 export { isStartOutput, reportedNote, reportedOutput, START_NOTES } from "./reported-output.ts";
 export {
   addressKey,
+  checkKey,
   definitionOf,
   hasDeadline,
   instanceKey,

@@ -23,6 +23,11 @@ export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
 }
 
+/** Returns a key for a check that is unique across all services. @param ofInstance - the {@link instanceKey} of its instance. */
+export function checkKey(ofInstance: string, checkId: string): string {
+  return `${ofInstance} ${checkId}`;
+}
+
 /**
  * Returns the check of an instance that the system of 2018 could define: one with a single check, which has no id, name, notes, or
  * address of its own. Returns undefined for any other instance.

@@ -15,6 +15,7 @@ import {
 } from "../../peers/agent-messages.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../../peers/peer-calls.ts";
 import { Checker, type CheckerOptions } from "../health/checker.ts";
+import { resultState } from "../health/observer-reports.ts";
 import { ALL_EVERY_MS, ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { ServiceDirectory, type ServiceFiles } from "./service-directory.ts";
@@ -262,6 +263,19 @@ export class Agent {
 
   get keptName(): KeptName | undefined {
     return this.#keptName;
+  }
+
+  /**
+   * Returns the latest result of a check that this agent runs, or undefined before its first result. All checks are critical until
+   * a server has sent their definitions, which are not stored on this machine.
+   * @internal
+   */
+  resultOf(key: string): { status: "passing" | "warning" | "critical"; output: string } | undefined {
+    if (this.#received.version === "") return { status: "critical", output: "no server has sent this check yet" };
+    const vote = this.#checker.vote(key);
+    if (vote === undefined) return undefined;
+    const status = resultState(vote);
+    return status === "unknown" ? undefined : { status, output: vote.output };
   }
 
   /** Statistics of the checks that this agent runs. */

@@ -29,7 +29,7 @@ import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator } from "./health-aggregator.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
-import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
+import { meanLatencyMs, resultState } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
 import { PortChecks } from "./ports/port-checks.ts";
 import { ReachablePorts } from "./ports/reachable-ports.ts";
@@ -425,10 +425,4 @@ function resultsOf(check: KnownCheck, aggregator: HealthAggregator, state: Healt
     state: aggregator.decisionOf(check)?.status ?? "unknown",
     observers,
   };
-}
-
-function resultState(result: ObserverReport): CheckResults["state"] {
-  if (result.status === null) return "unknown";
-  if (result.warning) return "warning";
-  return result.status === 0 ? "critical" : "passing";
 }

@@ -1,4 +1,4 @@
-import { instanceKey, isAbsent, ownStatus, passesOwnChecks } from "@dister/model/services";
+import { checkKey, instanceKey, isAbsent, ownStatus, passesOwnChecks } from "@dister/model/services";
 import type { Clock, Service, ServiceInstance } from "@dister/types";
 import {
   type Check,
@@ -31,8 +31,8 @@ export interface KnownCheck {
 }
 
 /** Returns the instance key with which a check key begins. It ends at the first space, because names and ids contain no spaces. */
-export function instanceKeyOf(checkKey: string): string {
-  return checkKey.slice(0, checkKey.indexOf(" "));
+export function instanceKeyOf(key: string): string {
+  return key.slice(0, key.indexOf(" "));
 }
 
 /** Whether the program of an instance must renew a lease or send reports, and so can fall silent without an agent. */
@@ -126,7 +126,7 @@ export class Instances {
 export function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
   if (isAbsent(instance)) return [];
   return checksOf(instance).map((definition, at) => ({
-    key: `${key} ${definition.id}`,
+    key: checkKey(key, definition.id),
     service: service.name,
     type: definition.type,
     definition,

@@ -165,6 +165,13 @@ const FIELDS: Difference[] = [
     lines: [/(Meta|TaggedAddresses) \| (null|missing) \| \{\}$/],
   },
   {
+    subject: "empty `ServiceTags` under `agent/health`",
+    consul: "`null`",
+    dister: "`[]`",
+    reason: "one form for all routes",
+    lines: [/^GET agent\/health\S+ \| \S+\.ServiceTags \| null \| \[\]$/],
+  },
+  {
     subject: "`TaggedAddresses` of a service",
     consul: "adds its address as `lan_ipv4` and `wan_ipv4`, or `lan_ipv6` and `wan_ipv6`",
     dister: "as registered",

@@ -4,7 +4,7 @@ import { isSea } from "node:sea";
 import { pathProblem } from "@dister/types/internal/files";
 import type { Program } from "../own-programs.ts";
 import type { Io } from "../terminal/io.ts";
-import { setupError } from "./machine.ts";
+import { setupError } from "./setup-error.ts";
 
 /** Returns the words with which a unit should start a program, also after an upgrade. */
 export function lastingProgram([file, ...words]: Program, name: "dister" | "disterd", io: Pick<Io, "env">): Program {

@@ -4,7 +4,8 @@ import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
-import { listenFailure, setupError } from "./machine.ts";
+import { listenFailure } from "./listen-failure.ts";
+import { setupError } from "./setup-error.ts";
 import type { System } from "./system.ts";
 
 /** True if the process is running, and belongs to the systemd unit with this name. */

@@ -1,14 +1,13 @@
 import { createPublicKey } from "node:crypto";
 import { lookup } from "node:dns/promises";
-import { once } from "node:events";
 import { chmodSync, chownSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
-import { createServer, isIPv6 } from "node:net";
+import { isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { localNodeKeyPath } from "@dister/model/access";
 import { parseConfigFile } from "@dister/model/config-file";
 import { argumentsText, shownWord } from "@dister/model/text";
-import { DisterError, type Ports } from "@dister/types";
+import type { Ports } from "@dister/types";
 import { DEFAULT_PORTS, FIRST_TOKEN_FILE, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
 import { assertPrivatePath, onDisk, replaceFile } from "@dister/types/internal/files";
@@ -17,6 +16,8 @@ import type { Io } from "../terminal/io.ts";
 import { printableLines } from "../terminal/output.ts";
 import { type ConfigChanges, portsFrom, type ServerAddress, WILDCARDS, type WrittenConfig } from "./config-changes.ts";
 import { withSetting } from "./config-text.ts";
+import { listenFailure } from "./listen-failure.ts";
+import { setupError } from "./setup-error.ts";
 
 /** Options of `init` and `join`. */
 export interface MachineOptions {
@@ -366,20 +367,4 @@ async function assertFree(host: string, port: number): Promise<void> {
   throw setupError(
     `cannot listen on ${writtenAddress(host, port)} (${code}): stop what uses it, or choose --base-port`,
   );
-}
-
-/** Tries to listen on an address for a moment. Returns the code of the error, such as `EADDRINUSE`, or undefined if it works. */
-export async function listenFailure(host: string, port: number): Promise<string | undefined> {
-  const server = createServer().listen(port, host);
-  try {
-    await once(server, "listening");
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code;
-  }
-  await once(server.close(), "close");
-  return undefined;
-}
-
-export function setupError(message: string): DisterError {
-  return new DisterError("DISTER_ERR_CONFIG", {}, { message });
 }

@@ -5,7 +5,7 @@ import { exists } from "../files/files.ts";
 import { DAEMON_CONFIG, type Program } from "../own-programs.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Account, runAsUser } from "./as-user.ts";
-import { setupError } from "./machine.ts";
+import { setupError } from "./setup-error.ts";
 
 /** Time limit of a small task that runs as another user. */
 const USER_TASK_MS = 60_000;

@@ -18,7 +18,8 @@ import { DEFAULT_PORTS, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } fr
 import { systemRng } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { portsFrom } from "../machine/config-changes.ts";
-import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";
+import { Machine, type MachineOptions } from "../machine/machine.ts";
+import { setupError } from "../machine/setup-error.ts";
 import type { Program } from "../own-programs.ts";
 import type { Applications } from "../session/applications.ts";
 import { usageError } from "../terminal/failure.ts";

@@ -1,5 +1,6 @@
 import { configChanges, type ServerAddress } from "../machine/config-changes.ts";
-import { type Machine, setupError } from "../machine/machine.ts";
+import type { Machine } from "../machine/machine.ts";
+import { setupError } from "../machine/setup-error.ts";
 import type { Applications } from "../session/applications.ts";
 import type { Service } from "./service.ts";
 

@@ -69,14 +69,12 @@ async function kill(node: number): Promise<void> {
 }
 
 /** Runs a command against a node, and returns its output. */
-async function dister(node: number, ...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await launch("dister", [
-    "--api",
-    urlOf(node),
-    "--timeout",
-    `${TIMEOUT_MS}ms`,
-    ...args,
-  ]).ended;
+function dister(node: number, ...args: string[]): Promise<string> {
+  return command("--api", urlOf(node), "--timeout", `${TIMEOUT_MS}ms`, ...args);
+}
+
+async function command(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await launch("dister", args).ended;
   assert.equal(code, 0, `dister ${args.join(" ")}: ${stdout}${stderr}`);
   return stdout.trim();
 }
@@ -155,13 +153,13 @@ async function backUpKillAndRestart(): Promise<void> {
 
 async function restoreAndReset(): Promise<void> {
   mkdirSync(`node${RESTORED}/dister.db`, { recursive: true });
-  await dister(RESTORED, "snapshot", "restore", "saved.backup", ...flagsOf(RESTORED));
+  await command("snapshot", "restore", "saved.backup", ...flagsOf(RESTORED));
   for (const node of [RESTORED, 0]) {
     await start(node);
     assert.equal(await dister(node, "kv", "get", "last"), "only in the log");
     await kill(node);
   }
-  await dister(0, "node", "reset", "--yes", "--delete", ...flagsOf(0));
+  await command("node", "reset", "--yes", "--delete", ...flagsOf(0));
   assert(!existsSync("node0/dister.db"));
 }
 

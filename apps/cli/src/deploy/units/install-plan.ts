@@ -14,7 +14,7 @@ import {
 } from "@dister/deploy/internal/browser";
 import { WEB } from "@dister/model/deploys";
 import { commandLine } from "@dister/model/text";
-import { setupError } from "../../machine/machine.ts";
+import { setupError } from "../../machine/setup-error.ts";
 import { printable } from "../../terminal/table.ts";
 
 /** What root has typed. */

@@ -15,7 +15,7 @@ import { serviceOfProcess } from "@dister/model/deploys";
 import { commandLine, shownWord } from "@dister/model/text";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 import { isInUnit } from "../../machine/linux-process.ts";
-import { setupError } from "../../machine/machine.ts";
+import { setupError } from "../../machine/setup-error.ts";
 import type { System } from "../../machine/system.ts";
 import { printable } from "../../terminal/table.ts";
 import { checkLines, FetchLines } from "../text/activity-lines.ts";

@@ -16,7 +16,7 @@ import { isLoopback } from "@dister/types/internal/addresses";
 import type { Account } from "../../machine/as-user.ts";
 import { assertLastingExecutable, lastingProgram } from "../../machine/lasting-path.ts";
 import { assertUsable, currentDirectory } from "../../machine/linux-process.ts";
-import { setupError } from "../../machine/machine.ts";
+import { setupError } from "../../machine/setup-error.ts";
 import { cliProgram } from "../../own-programs.ts";
 import { clientName, type GlobalOptions } from "../../session/connection.ts";
 import type { Io } from "../../terminal/io.ts";

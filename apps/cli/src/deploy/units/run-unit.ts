@@ -2,7 +2,7 @@
 
 import { PROCESS_TYPE } from "@dister/deploy/internal/browser";
 import { serviceOfProcess, WEB } from "@dister/model/deploys";
-import { setupError } from "../../machine/machine.ts";
+import { setupError } from "../../machine/setup-error.ts";
 import { commandLine, quoted, shellLine } from "../../machine/unit.ts";
 import { CLEAN_UP_UNIT, DRAIN_AT_SHUTDOWN } from "../scripts/index.ts";
 

@@ -7,7 +7,7 @@ import { parseSealed, type Variables } from "@dister/model/environment";
 import { keyFileName, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
 import { onDisk } from "@dister/types/internal/files";
 import { exists, readText } from "../../files/files.ts";
-import { setupError } from "../../machine/machine.ts";
+import { setupError } from "../../machine/setup-error.ts";
 import { System } from "../../machine/system.ts";
 import type { Io } from "../../terminal/io.ts";
 import { ownKeys, type PrivateKey, storeKey } from "../access/key-line.ts";

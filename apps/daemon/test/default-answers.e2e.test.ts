@@ -87,8 +87,8 @@ test("a client node gives the revisions that the servers take, for instances fro
   await using client = connect({ urls: cluster.url(at) });
   const copy = (await client.services.get("web", { revisions: true }))!;
   const { instances } = copy;
-  await client.services.register({ ...copy, slowStartMs: 1 });
-  const outdated = client.services.register({ ...copy, slowStartMs: 2 });
+  await client.services.register({ ...copy, instances: [], slowStartMs: 1 });
+  const outdated = client.services.register({ ...copy, instances: [], slowStartMs: 2 });
   await expect(outdated).rejects.toMatchObject({ details: { condition: "revision" } });
   const changed = (weight: number) => ({ name: "web", instances: instances.map((one) => ({ ...one, weight })) });
   await client.services.register(changed(2));

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { localNodeKeyPath } from "@dister/model/access";
 import { parseConfigFile } from "@dister/model/config-file";
 import { argumentsText, shownWord } from "@dister/model/text";
-import type { Ports } from "@dister/types";
+import type { DisterError, Ports } from "@dister/types";
 import { DEFAULT_PORTS, FIRST_TOKEN_FILE, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
 import { assertPrivatePath, onDisk, replaceFile } from "@dister/types/internal/files";

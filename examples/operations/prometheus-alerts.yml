@@ -60,7 +60,8 @@ groups:
           summary: "Node {{ $labels.instance }} answers local reads from an old state"
           description: "Usual causes are a blocked repl port, dropped large packets, and a hanging disk."
       - alert: DisterRequestErrors
-        expr: sum by (instance) (rate(dister_http_request_seconds_count{status=~"5.."}[5m])) > 0.1 * sum by (instance) (rate(dister_http_request_seconds_count[5m]))
+        # A 503 of Consul's agent API is no failure of the node. It tells a load balancer that an instance is out of use.
+        expr: sum by (instance) (rate(dister_http_request_seconds_count{status=~"5.."}[5m]) unless dister_http_request_seconds_count{route="/v1/agent",status="503"}) > 0.1 * sum by (instance) (rate(dister_http_request_seconds_count[5m]))
         for: 10m
         labels: { severity: ticket }
         annotations:

@@ -124,6 +124,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
   [`dister_http_request_seconds_count{${NODE},status="200"}`]: "0+100x120",
   [`dister_http_request_seconds_count{${NODE},status="404"}`]: "0+100x120",
   [`dister_http_request_seconds_count{${NODE},status="503"}`]: "0+1x120",
+  [`dister_http_request_seconds_count{${NODE},route="/v1/agent",status="503"}`]: "0+50x120",
   [`dister_dns_query_seconds_count{${NODE},rcode="NXDOMAIN"}`]: "0+100x120",
   [`dister_dns_query_seconds_count{${NODE},rcode="SERVFAIL"}`]: "0+1x120",
   [fast]: "0+15x120",

@@ -28,7 +28,7 @@ const METHODS = "GET, HEAD, POST, PUT, DELETE";
  * @throws DisterError `DISTER_ERR_FORBIDDEN` if the host or the origin is not allowed.
  */
 export function allowedOrigin(
-  { headers, url = "", socket }: IncomingMessage,
+  { headers, httpVersion, url = "", socket }: IncomingMessage,
   options: OriginOptions,
 ): string | undefined {
   // Prevents DNS rebinding: a page whose name resolves to 127.0.0.1 sends that name as host.
@@ -36,7 +36,8 @@ export function allowedOrigin(
   const name = hostName(host);
   const isKnown = name === "localhost" || (isIP(name) !== 0 && !DISGUISED_LOOPBACK.test(name));
   // A browser always sends the header. The health checks of HAProxy and other load balancers use HTTP/1.0 without it.
-  if (headers.host !== undefined && !isKnown && !options.hosts.includes(name)) {
+  const needsHost = headers.host !== undefined || httpVersion !== "1.0";
+  if (needsHost && !isKnown && !options.hosts.includes(name)) {
     throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: `host ${JSON.stringify(name)} is not in Api.hosts` });
   }
   if (origin === undefined || isOwnOrigin(origin, host, socket)) {

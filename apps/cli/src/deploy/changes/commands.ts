@@ -11,6 +11,7 @@ import type { GlobalOptions } from "../../session/connection.ts";
 import { examples } from "../../session/help.ts";
 import type { Session } from "../../session/session.ts";
 import { warn } from "../../terminal/output.ts";
+import { readDeployFile } from "../project/deploy-file.ts";
 import { codeToDeploy } from "../project/git-commit.ts";
 import { readSecret, type SecretFlags, secretOption } from "../project/secret-option.ts";
 import {
@@ -49,7 +50,6 @@ export function addDeploy(program: Command, session: Session): void {
         const edits = [...words.map(readAssignment), ...(await readSecret(flags, session.io))];
         const variables = editsOf(edits);
         const project = await session.project();
-        const { readDeployFile } = await import("../project/deploy-file.ts");
         const checked = named === undefined ? undefined : await serviceOf(named, session);
         if (given === undefined && checked !== undefined && checked !== project?.service && !project?.distrust)
           throw new InvalidArgumentError(

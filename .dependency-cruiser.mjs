@@ -169,6 +169,7 @@ const LAYERS = {
       "tokens",
       "admin",
     ].map((name) => `features/${name}`),
+    "leader",
     "client-node",
     "node",
   ],

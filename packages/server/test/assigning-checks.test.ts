@@ -3,7 +3,8 @@ import { type Command, type Member, NO_LOGGER, type NodeId, ROLE, type Service }
 import { membershipOf } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { afterEach, describe, expect, it } from "vitest";
-import { HealthMonitor, type HealthOptions } from "../src/features/health/health-monitor.ts";
+import type { HealthOptions } from "../src/features/health/health-monitor.ts";
+import { CheckingMember } from "./checking-member.ts";
 import { OneService } from "./one-service.ts";
 import { peersOver } from "./peers-over.ts";
 import { serviceOf, withState } from "./service-of.ts";
@@ -35,12 +36,12 @@ class Bench extends OneService {
   leader: NodeId | null = "A";
   /** Silence of unreachable members. */
   readonly silentMs = new Map<NodeId, number>();
-  readonly monitor: HealthMonitor;
+  readonly monitor: CheckingMember;
 
   constructor(service: Service, members: Member[], options: Partial<HealthOptions> = {}) {
     super(service);
     this.members = members;
-    this.monitor = new HealthMonitor(
+    this.monitor = new CheckingMember(
       {
         self: "A",
         leases: { graceMs: () => 0 },
@@ -84,7 +85,7 @@ class Bench extends OneService {
       latencyMs: null,
       checks: 1,
     };
-    this.monitor.receiveVotes(observer, { votes: [vote] });
+    this.monitor.leaderChecks!.receiveVotes(observer, { votes: [vote] });
   }
 
   pass(ms: number): Promise<void> {
@@ -285,6 +286,6 @@ describe("published results", () => {
       instances: failed.instances.map((one) => withState(one, { health: "passing", statusChangedAtMs: 1 })),
     });
     while (bench.written.length === 0) await bench.pass(50);
-    expect(bench.monitor.checksOf(bench.service).instances[0]!.checks[0]!.observers[0]!.checks).toBe(3);
+    expect(bench.monitor.leaderChecks!.checksOf(bench.service).instances[0]!.checks[0]!.observers[0]!.checks).toBe(3);
   });
 });

@@ -46,15 +46,14 @@ export async function machine({
   const beat = async (ms = 0): Promise<void> => {
     for (let passedMs = 0; passedMs <= ms; passedMs += 1_000) {
       if (passedMs > 0) await bench.pass(1_000);
-      bench.health.heard({ agents: [AGENT], reports: [] });
-      bench.leases.renewAgents([AGENT]);
+      bench.leader.heard({ agents: [AGENT], reports: [] });
     }
   };
   const instance = () => bench.state.instance(NAME)!;
   const vote = async (status: 0 | 1, definedIndex = instance().definedIndex): Promise<void> => {
     const report = { key: "web/1 1", definedIndex, status, output: "", latencyMs: null, checks: 1 };
     const votes = [{ ...report, cause: status ? undefined : ("answered" as const) }];
-    bench.health.heard({ agents: [], reports: [{ agent: AGENT, votes, isAll: true }] });
+    bench.leader.heard({ agents: [], reports: [{ agent: AGENT, votes, isAll: true }] });
     await bench.pass(300);
   };
   await join();

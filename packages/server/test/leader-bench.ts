@@ -8,8 +8,9 @@ import { ServiceReportsSchema, ServiceSpecSchema } from "@dister/types/internal/
 import { onTestFinished } from "vitest";
 import type { CheckerOptions } from "../src/features/health/checker.ts";
 import { HealthMonitor } from "../src/features/health/health-monitor.ts";
-import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";
 import { Gateway } from "../src/gateway/gateway.ts";
+import { Leader } from "../src/leader/leader.ts";
+import { WhileLeader } from "../src/leader/term.ts";
 import { peersOver } from "./peers-over.ts";
 
 export const SELF: Member = {
@@ -25,8 +26,6 @@ export class LeaderBench {
   readonly clock = new ManualClock();
   readonly state: Store;
   gateway!: Gateway;
-  leases!: LeaseKeeper;
-  health!: HealthMonitor;
   /** Number of commands in the log. */
   commandCount = 0;
   /** While it is pending, entries are appended but not applied. */
@@ -35,6 +34,8 @@ export class LeaderBench {
   probe: NonNullable<CheckerOptions["probe"]> = () => Promise.reject(new Error("the test expects no probe"));
   /** A new value takes effect at the next {@link restart}. */
   stateVersion = STATE_VERSION;
+  #health!: HealthMonitor;
+  #leading!: WhileLeader<Leader>;
   #term = 1;
   #lastIndex = 0;
 
@@ -53,13 +54,17 @@ export class LeaderBench {
     this.#start();
   }
 
+  get leader(): Leader {
+    return this.#leading.current!;
+  }
+
   /** Starts the next term. This node keeps its memory, like a follower that becomes the leader. */
   async elect(): Promise<void> {
     this.#term++;
     await this.#append(ENTRY_KIND.empty, new Uint8Array(0));
     this.gateway.logClock.update();
-    this.leases.statusChanged();
-    this.health.statusChanged();
+    this.#health.statusChanged();
+    this.#leading.statusChanged();
     await this.pass(10);
   }
 
@@ -85,7 +90,7 @@ export class LeaderBench {
   }
 
   report(...reports: object[]): Promise<void> {
-    return this.health.report(ServiceReportsSchema.parse(reports));
+    return this.leader.checks.report(ServiceReportsSchema.parse(reports));
   }
 
   #start(): void {
@@ -110,18 +115,20 @@ export class LeaderBench {
     const parts = { self: SELF.id, raft, state, clock, peers: peersOver({}), logger: NO_LOGGER };
     const gateway = new Gateway({ ...parts, isUp: () => true, session: `s${this.#term}` });
     this.gateway = gateway;
-    this.leases = new LeaseKeeper({ ...parts, gateway });
-    this.health = new HealthMonitor(
-      { ...parts, gateway, leases: this.leases, scheduler: new TurnScheduler(clock), rng: new SeededRng(1) },
+    const scheduler = new TurnScheduler(clock);
+    const health = new HealthMonitor(
+      { ...parts, scheduler, rng: new SeededRng(1) },
       { probe: (check) => this.probe(check) },
     );
-    this.leases.start();
-    this.health.start();
+    this.#health = health;
+    this.#leading = new WhileLeader(raft, clock, (term) => new Leader(term, { ...parts, gateway, health, scheduler }));
+    health.start();
+    this.#leading.start();
   }
 
   #stop(): void {
-    this.leases.stop();
-    this.health.stop();
+    this.#leading.stop();
+    this.#health.stop();
   }
 
   async #append(kind: LogEntry["kind"], payload: Uint8Array): Promise<number> {

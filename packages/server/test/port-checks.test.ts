@@ -158,7 +158,7 @@ test("a program that renews its own lease stays in use, and one that does not is
   now.port = "timeout";
   await bench.pass(4_000);
   expect(use()).toBe("last resort");
-  bench.health.leasesRenewed([lease]);
+  bench.leader.checks.leasesRenewed([lease]);
   await bench.pass(200);
   expect(use()).toBe("used");
   await bench.pass(20_000);

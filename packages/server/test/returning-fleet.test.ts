@@ -23,7 +23,8 @@ async function fleetOf(silentCount: number, size = LARGE) {
     const place = { directory: "data", boot };
     return bench.write({ type: "machineJoin", ...claim, ...FLAGS, place, leaseMs: LEASE_MS });
   };
-  const beat = (numbers: readonly number[]): void => bench.leases.renewAgents(numbers.map(agentOf));
+  const beat = (numbers: readonly number[]): void =>
+    void bench.leader.heard({ agents: numbers.map(agentOf), reports: [] });
   let second = 0;
   /** Lets time pass until a second of the silence. Before each second, those that `areHeard` returns send a heartbeat. */
   const runUntil = async (last: number, areHeard: (second: number) => readonly number[]): Promise<void> => {

@@ -5,7 +5,8 @@ import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { Instances } from "../src/features/health/instances.ts";
-import { type Decision, StatusPublisher } from "../src/features/health/status-publisher.ts";
+import { type Decision, StatusPublisher } from "../src/leader/checks/status-publisher.ts";
+import { Term } from "../src/leader/term.ts";
 
 const DAMPING_MS = 5_000;
 
@@ -20,10 +21,11 @@ async function open() {
   };
   const instances = new Instances(clock);
   const decisions = new Map<string, Decision>();
+  const term = new Term(clock);
   const publisher = new StatusPublisher(
+    term,
     {
       gateway: { writeAsLeader },
-      clock,
       scheduler: new TurnScheduler(clock),
       logger: NO_LOGGER,
       instances,
@@ -32,7 +34,7 @@ async function open() {
     DAMPING_MS,
   );
   onTestFinished(() => {
-    publisher.stop();
+    term.end();
     return state.close();
   });
   state.onChange((event) => event.type === "service" && instances.update(event));

@@ -14,7 +14,7 @@ const SIGNS = {
     fields: async (bench: LeaderBench, ttlMs: number) => ({
       lease: await bench.write({ type: "leaseAdd", lease: { ttlMs } }),
     }),
-    give: (bench: LeaderBench) => bench.leases.renewAsLeader([bench.state.instance(NAME)!.lease!]),
+    give: (bench: LeaderBench) => bench.leader.leases.renew([bench.state.instance(NAME)!.lease!]),
   },
   "a ttl check": {
     fields: async (_bench: LeaderBench, ttlMs: number) => ({ checks: [{ type: "ttl" as const, ttlMs }] }),

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { buildMutant, mutatedSource } from "../src/mutations/build.ts";
 import { MUTATIONS } from "../src/mutations/list.ts";
 
-const SERVER_PARTS = ["gateway", "features/leases", "dispatch"].map((directory) => `packages/server/src/${directory}/`);
+const SERVER_PARTS = ["gateway", "leader", "dispatch"].map((directory) => `packages/server/src/${directory}/`);
 
 describe("mutations", () => {
   test("mutations have unique names and cover the core, the shell, the log, the store, and the server", () => {

@@ -19,7 +19,7 @@ export const UNREACHABLE_LIMITS = {
   versionsBytesMax: versions("large values are limited by their size"),
 
   // A limit of requests or of accounts ends first.
-  checkOutputCharsMax: testsIn("server/src/features/health/status-publisher")("the largest write fits an entry"),
+  checkOutputCharsMax: testsIn("server/src/leader/checks/status-publisher")("the largest write fits an entry"),
   entryPayloadBytesMax: replication("a payload above the maximum size is rejected without effect"),
   uncommittedBytesMax: replication("proposals beyond the uncommitted limit are rejected as busy"),
   frameBytesMax: testsIn("wire/src/codec/frame-decoder")("encoding a frame above the size limit is refused"),

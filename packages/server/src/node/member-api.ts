@@ -25,7 +25,7 @@ import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { loopbackLocator } from "../features/health/loopback-checks.ts";
 import { keyHandlers } from "../features/keys/handlers.ts";
 import { leaseHandlers } from "../features/leases/handlers.ts";
-import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
 import { ownerHandlers } from "../features/owners/handlers.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
@@ -57,7 +57,7 @@ export interface ClusterParts {
     readonly gateway: Gateway;
     readonly membership: MembershipManager;
     readonly health: HealthMonitor;
-    readonly leases: LeaseKeeper;
+    readonly leases: LeaseRenewals;
     readonly settled: Promise<void>;
   }>;
   readonly peers: Peers;

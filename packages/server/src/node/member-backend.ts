@@ -25,7 +25,7 @@ import type { LeaseOwners, Policy } from "../dispatch/policy.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import type { WriteSource, Writes } from "../dispatch/writes.ts";
 import { sendReports } from "../features/health/handlers.ts";
-import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import type { PropagationTracker } from "../features/watches/propagation.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { Reads } from "../gateway/reads.ts";
@@ -37,7 +37,7 @@ const DNS_WAIT_MS = 1_000;
 interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
   readonly state: BackendState & LeaseOwners;
-  readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseKeeper }>;
+  readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseRenewals }>;
   readonly control: AccessControl;
   readonly writes: Writes;
   readonly peers: Pick<Peers, "atLeader">;

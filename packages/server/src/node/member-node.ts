@@ -32,11 +32,13 @@ import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
 import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
-import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import { fullestOwners } from "../features/owners/fullest-owners.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { seenQuorum } from "../features/problems/quorum.ts";
 import { Gateway } from "../gateway/gateway.ts";
+import { Leader } from "../leader/leader.ts";
+import { WhileLeader } from "../leader/term.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
@@ -54,7 +56,8 @@ import type { MemberNodeOptions } from "./node-options.ts";
 interface MemberServices {
   readonly gateway: Gateway;
   readonly health: HealthMonitor;
-  readonly leases: LeaseKeeper;
+  readonly leases: LeaseRenewals;
+  readonly leading: WhileLeader<Leader>;
   /** Changes the membership, and knows whether this node was removed. */
   readonly membership: MembershipManager;
   /** Resolves when a leader has first confirmed the state, or the wait for that has timed out. See {@link Reads}. */
@@ -223,6 +226,7 @@ export class MemberNode {
   #peerHandlers(): Omit<PeerHandlers, keyof MemberApi["peerHandlers"]> {
     const { self, state, clock } = this.components;
     const member = this.#member;
+    const leader = (refuse: () => never): Leader => member.services.leading.current ?? refuse();
     return {
       peers: (_request, from) => this.#discovery.peersFor(from),
       "node.info": () => self.info(),
@@ -245,26 +249,19 @@ export class MemberNode {
 
       propose: (batch) => member.services.gateway.proposeForPeer(batch),
       "state.digests": () => state.digests(),
-      "lease.renew": (ids) => {
-        member.services.health.leasesRenewed(ids);
-        return member.services.leases.renewAsLeader(ids);
-      },
-      "lease.left": (id) => member.services.leases.leftAsLeader(id),
+      "lease.renew": (ids) => leader(noLeader).renew(ids),
+      "lease.left": (id) => leader(noLeader).leases.left(id),
 
-      "health.votes": (request, from) => member.services.health.receiveVotes(from.id, request),
-      "health.heartbeats": (request) => {
-        const wanted = member.services.health.heard(request);
-        member.services.leases.renewAgents(request.agents);
-        return wanted;
-      },
+      "health.votes": (request, from) => leader(notLeader).checks.receiveVotes(from.id, request),
+      "health.heartbeats": (request) => leader(notLeader).heard(request),
       "health.report": async (reports) => {
-        await member.services.health.report(reports);
+        await leader(noLeader).checks.report(reports);
         return state.serviceLogId();
       },
       "health.checks": ({ name }) => {
         const service = listed(state.service(name));
         if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
-        return member.services.health.checksOf(service);
+        return leader(notLeader).checks.checksOf(service);
       },
     };
   }
@@ -308,7 +305,7 @@ export class MemberNode {
         services: () => (this.#member.isRemoved ? [] : parts.state.services().flatMap((one) => listed(one) ?? [])),
         serviceMetrics: parts.serviceMetrics,
         checks: () => this.#member.current?.health.stats() ?? null,
-        latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? new Map(),
+        latenciesMs: (service) => this.#member.current?.leading.current?.checks.latenciesOf(service) ?? new Map(),
       },
       parts.scheduler,
     );
@@ -419,19 +416,22 @@ export class MemberNode {
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
     const { smallMachinesMax } = this.#options;
-    const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger, smallMachinesMax });
-    const health = new HealthMonitor(
-      { self: self.id, raft, state, gateway, leases, peers, clock, scheduler, rng, logger },
-      this.#options.checks,
+    const leases = new LeaseRenewals({ peers, clock });
+    const shared = { self: self.id, raft, state, scheduler, logger };
+    const health = new HealthMonitor({ ...shared, peers, clock, rng }, this.#options.checks);
+    const leading = new WhileLeader(
+      raft,
+      clock,
+      (term) => new Leader(term, { ...shared, gateway, health, smallMachinesMax }),
     );
     const comparison = new StateComparison(
       { self: self.id, raft, state, gateway, peers, isUp, clock, logger },
       (error) => this.#options.onFatal(error),
     );
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
-    const tasks = [membership, health, comparison, leases];
+    const tasks = [membership, health, comparison, leading];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
-    this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });
+    this.#member.enter({ raft, membership, isUp, gateway, health, leases, leading, settled, tasks });
     for (const task of tasks) task.start();
     if (!this.#stopping) this.#api.agents.start();
     // Report the status once more, because this node may have been elected before the tasks existed.
@@ -502,4 +502,12 @@ export class MemberNode {
       await sleep(clock, 10);
     }
   }
+}
+
+function noLeader(): never {
+  throw new DisterError("DISTER_ERR_NO_LEADER");
+}
+
+function notLeader(): never {
+  throw new DisterError("DISTER_ERR_NOT_LEADER", { leader: "another node" });
 }

@@ -7,7 +7,7 @@ const BUGS: readonly PlantedBug[] = [
     name: "lease-ignores-returns",
     bug: "the lease of a late machine ends although other machines are still returning",
     rule: "late-returns",
-    file: "server/src/features/leases/returning-agents.ts",
+    file: "server/src/leader/returning-agents.ts",
     find: "last.returnedMs + RETURN_GAP_MS",
     replace: "0",
   },

@@ -65,7 +65,7 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "renewal-not-recorded",
     bug: "a renewal does not extend the lease",
-    file: `${SERVER}/features/leases/lease-keeper.ts`,
+    file: `${SERVER}/leader/lease-keeper.ts`,
     find: "this.#clock.nowMs() + ttlMs",
     replace: "0",
     seedsMax: 20,
@@ -74,8 +74,8 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "renewal-after-proposed-end",
     bug: "a lease is renewed although its end can still be committed",
-    file: `${SERVER}/features/leases/lease-keeper.ts`,
-    find: "this.#expiresMs!.set(id, OVER);",
+    file: `${SERVER}/leader/lease-keeper.ts`,
+    find: "this.#expiresMs.set(id, OVER);",
     replace: "",
     seedsMax: 300,
     detectedBy: ["18-lease-expiry"],
@@ -83,7 +83,7 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "expiry-forwarded",
     bug: "a deposed leader forwards the expiry of leases to the new one",
-    file: `${SERVER}/features/leases/lease-keeper.ts`,
+    file: `${SERVER}/leader/lease-keeper.ts`,
     find: "gateway.writeAsLeader(",
     replace: "gateway.write(",
     seedsMax: 500,
@@ -92,7 +92,7 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "inherited-leases-never-expire",
     bug: "a new leader ignores the existing leases",
-    file: `${SERVER}/features/leases/lease-keeper.ts`,
+    file: `${SERVER}/leader/lease-keeper.ts`,
     find: "lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs",
     replace: "Number.POSITIVE_INFINITY",
     seedsMax: 20,
@@ -101,7 +101,7 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "each-leader-restarts-leases",
     bug: "a new leader gives every lease its full TTL, also one with a deadline",
-    file: `${SERVER}/features/leases/lease-keeper.ts`,
+    file: `${SERVER}/leader/lease-keeper.ts`,
     find: "timeLeftMs(lease.endsAtMs, logTimeMs)",
     replace: "lease.ttlMs",
     seedsMax: 20,
@@ -110,7 +110,7 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "deadline-not-logged",
     bug: "a new leader does not log the deadlines of renewed leases",
-    file: `${SERVER}/gateway/leader-timers.ts`,
+    file: `${SERVER}/leader/ttl-deadlines.ts`,
     find: "needsWrite ||= isMissing();",
     replace: "",
     seedsMax: 50,
@@ -119,8 +119,8 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
   {
     name: "renewal-keeps-deadline",
     bug: "a renewal leaves the deadline of the lease in the state",
-    file: `${SERVER}/features/leases/lease-keeper.ts`,
-    find: "this.#renewals!.write(id)",
+    file: `${SERVER}/leader/lease-keeper.ts`,
+    find: "this.#renewals.write(id)",
     replace: "id",
     seedsMax: 50,
     detectedBy: ["18-lease-expiry"],

@@ -1,6 +1,14 @@
 import type { RaftNode } from "@dister/raft/internal";
-import { Gateway, LeaseKeeper, MemberAuthorizer, Peers } from "@dister/server/internal";
-import { type CommandOutcome, isDisterError, NO_LOGGER } from "@dister/types";
+import {
+  Gateway,
+  LeaseKeeper,
+  LeaseRenewals,
+  MemberAuthorizer,
+  Peers,
+  Presence,
+  WhileLeader,
+} from "@dister/server/internal";
+import { type CommandOutcome, DisterError, isDisterError, NO_LOGGER } from "@dister/types";
 import type { Member, MemberParts, Process } from "./process.ts";
 import { type RpcRegistry, SimulatedRpc } from "./rpc.ts";
 
@@ -23,7 +31,10 @@ export function startMember(process: Process, { raft, transport, clock }: Member
     },
     { holdMs: settings.holdMs },
   );
-  const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger: NO_LOGGER });
+  const leading = new WhileLeader(raft, clock, (term) => {
+    const presence = new Presence(term, { state, scheduler: { isBusy: false, next: async () => {} } });
+    return new LeaseKeeper(term, { raft, state, gateway, presence, logger: NO_LOGGER });
+  });
   const authorizer = new MemberAuthorizer({
     state,
     clock,
@@ -35,10 +46,10 @@ export function startMember(process: Process, { raft, transport, clock }: Member
       simulation.coverage.reached("write forwarded");
       return gateway.proposeForPeer(batch);
     },
-    "lease.renew": (ids) => leases.renewAsLeader(ids),
+    "lease.renew": (ids) => leading.current?.renew(ids) ?? Promise.reject(new DisterError("DISTER_ERR_NO_LEADER")),
   });
-  leases.start();
-  return { gateway, leases, authorizer };
+  leading.start();
+  return { gateway, leases: new LeaseRenewals({ peers, clock }), leading, authorizer };
 }
 
 type GatewayRaft = ConstructorParameters<typeof Gateway>[0]["raft"];

@@ -1,5 +1,5 @@
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
-import type { Gateway, LeaseKeeper, MemberAuthorizer } from "@dister/server/internal";
+import type { Gateway, LeaseKeeper, LeaseRenewals, MemberAuthorizer, WhileLeader } from "@dister/server/internal";
 import type { Store } from "@dister/store";
 import type {
   ChangeEvent,
@@ -26,7 +26,8 @@ import type { Simulation } from "./simulation.ts";
 /** The parts of the real server that a process runs above Raft. */
 export interface Member {
   readonly gateway: Gateway;
-  readonly leases: LeaseKeeper;
+  readonly leases: LeaseRenewals;
+  readonly leading: WhileLeader<LeaseKeeper>;
   readonly authorizer: MemberAuthorizer;
 }
 
@@ -196,7 +197,7 @@ export class Process {
   statusChanged(): void {
     if (!this.isAlive) return;
     this.member?.gateway.statusChanged();
-    this.member?.leases.statusChanged();
+    this.member?.leading.statusChanged();
   }
 
   restored(): void {

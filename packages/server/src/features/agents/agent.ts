@@ -14,8 +14,7 @@ import {
   type AssignedCheck,
 } from "../../peers/agent-messages.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../../peers/peer-calls.ts";
-import { Checker, type CheckerOptions } from "../health/checker.ts";
-import { resultState } from "../health/observer-reports.ts";
+import { Checker, type CheckerOptions, resultState } from "../health/checker.ts";
 import { ALL_EVERY_MS, ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { ServiceDirectory, type ServiceFiles } from "./service-directory.ts";

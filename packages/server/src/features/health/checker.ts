@@ -3,10 +3,17 @@ import { CheckScheduler, type CheckTarget, type CustomChecks, type ProbeResult, 
 import { allowChecks, type ProbeSettings, probeFor } from "@dister/health/internal";
 import { countText } from "@dister/model/text";
 import { type Clock, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
-import { CHECK_TIMING, CHECK_TYPE_NAMES, type Check, type Finding, invariant } from "@dister/types/internal";
+import {
+  CHECK_TIMING,
+  CHECK_TYPE_NAMES,
+  type Check,
+  type CheckResults,
+  type Finding,
+  invariant,
+} from "@dister/types/internal";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
-import type { ObserverReport } from "./observer-reports.ts";
+import type { ObserverReport } from "../../peers/member-messages.ts";
 
 /** The time limit of {@link Checker.connect}, in milliseconds. TCP repeats a lost first packet after a second. */
 const CONNECT_MS = 1_200;
@@ -189,6 +196,12 @@ export class Checker {
     const allow = definition.loopback === false ? this.#allowWithoutLoopback : this.#settings.allow;
     return probeFor(type, definition, { ...this.#settings, allow, isTrusted: isOwn === true })(signal);
   }
+}
+
+export function resultState(result: ObserverReport): CheckResults["state"] {
+  if (result.status === null) return "unknown";
+  if (result.warning) return "warning";
+  return result.status === 0 ? "critical" : "passing";
 }
 
 function targetOf(known: AssignedCheck): AssignedTarget {

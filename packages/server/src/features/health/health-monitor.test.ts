@@ -5,10 +5,11 @@ import { type Command, type CommandOutcome, NO_LOGGER, type Service, STATUS } fr
 import { membershipOf } from "@dister/types/internal";
 import { systemClock } from "@dister/types/system";
 import { afterEach, describe, expect, it } from "vitest";
+import { CheckingMember } from "../../../test/checking-member.ts";
 import { OneService } from "../../../test/one-service.ts";
 import { peersOver } from "../../../test/peers-over.ts";
 import { serviceOf, withState } from "../../../test/service-of.ts";
-import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
+import type { HealthOptions } from "./health-monitor.ts";
 
 /** A service with one instance that counts as passing, on a loopback port without a listener. */
 function passingService(): Service {
@@ -39,9 +40,9 @@ class Bench extends OneService {
       role = "leader" as "leader" | "follower",
       ...options
     }: Partial<HealthOptions> & { role?: "leader" | "follower" } = {},
-  ): HealthMonitor {
+  ): CheckingMember {
     const membership = membershipOf([]);
-    const monitor = new HealthMonitor(
+    const monitor = new CheckingMember(
       {
         self: "a",
         leases: { graceMs: () => 0 },

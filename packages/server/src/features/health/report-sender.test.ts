@@ -3,8 +3,8 @@ import type { NodeId } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { peersOver } from "../../../test/peers-over.ts";
+import type { ObserverReport } from "../../leader/checks/observer-reports.ts";
 import type { PeerReply, PeerRequest } from "../../peers/peer-calls.ts";
-import type { ObserverReport } from "./observer-reports.ts";
 import { ReportSender } from "./report-sender.ts";
 
 let stop = (): void => {};

@@ -1,6 +1,8 @@
 import type { Clock, Logger, Timer } from "@dister/types";
-import { VOTES_EVERY_MS } from "./health-aggregator.ts";
-import type { ObserverReport } from "./observer-reports.ts";
+import type { ObserverReport } from "../../peers/member-messages.ts";
+
+/** Maximum time between two reports of a member, in milliseconds. */
+export const VOTES_EVERY_MS = 2_000;
 
 /** Time in which changes are batched, in milliseconds. */
 const COALESCE_MS = 20;

@@ -10,7 +10,7 @@ import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import type { PeerReply } from "../../peers/peer-calls.ts";
 import { conflictOf } from "../keys/handlers.ts";
 import { viewLock } from "../watches/watch-events.ts";
-import type { LeaseKeeper } from "./lease-keeper.ts";
+import type { LeaseRenewals } from "./lease-renewals.ts";
 import type { LockClaims } from "./lock-claims.ts";
 
 interface LeaseParts extends LeaderCaller {
@@ -30,7 +30,7 @@ interface LeaseParts extends LeaderCaller {
   readonly reads: Reads;
   readonly writes: Writes;
   readonly claims: LockClaims;
-  readonly member: MemberState<{ readonly leases: LeaseKeeper }>;
+  readonly member: MemberState<{ readonly leases: LeaseRenewals }>;
 }
 
 export function leaseHandlers({

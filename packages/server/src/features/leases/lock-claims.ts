@@ -8,7 +8,7 @@ import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { viewLock } from "../watches/watch-events.ts";
-import type { LeaseKeeper } from "./lease-keeper.ts";
+import type { LeaseRenewals } from "./lease-renewals.ts";
 
 /** The lease of a waiting client is renewed this many times per TTL. */
 const RENEWALS = 3;
@@ -28,7 +28,7 @@ interface LockClaimsParts {
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly watches: Pick<MemberWatches, "changes">;
-  readonly member: MemberState<{ readonly leases: LeaseKeeper }>;
+  readonly member: MemberState<{ readonly leases: LeaseRenewals }>;
   readonly clock: Clock;
 }
 

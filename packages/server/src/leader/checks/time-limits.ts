@@ -7,9 +7,10 @@ import {
   isLastResortOver,
   isMachineForgotten,
 } from "@dister/model/services";
-import type { Clock, Logger, Service, ServiceInstance, StateReader, Timer } from "@dister/types";
+import type { Logger, Service, ServiceInstance, StateReader } from "@dister/types";
 import type { ServiceChange } from "@dister/types/internal";
-import type { LeaderGateway } from "../../gateway/leader-timers.ts";
+import type { Term } from "../term.ts";
+import type { LeaderGateway } from "../ttl-deadlines.ts";
 
 const CHECK_MS = 1_000;
 /** Delay of the first round, in milliseconds. It is shorter than later ones, because the leader's term can be short. */
@@ -18,7 +19,6 @@ const FIRST_CHECK_MS = 100;
 interface TimeLimitsParts {
   readonly state: Pick<StateReader, "services" | "machines">;
   readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "logClock">;
-  readonly clock: Clock;
   readonly logger: Logger;
   /**
    * True if the replicated state contains a deadline of a `ttl` check. The leader must then write the time to the log at
@@ -33,27 +33,22 @@ interface TimeLimitsParts {
  * removes instances and machines that have been gone for too long. While a limit is pending, this class writes the time at intervals.
  */
 export class TimeLimits {
+  readonly #term: Term;
   readonly #parts: TimeLimitsParts;
   /** The instances that have a deadline, by the name of their service and their id. Each round looks only at these instances. */
   readonly #withDeadline = new Map<string, { service: Service; instances: Map<string, ServiceInstance> }>();
-  #timer: Timer;
-  #stopped = false;
 
-  constructor(parts: TimeLimitsParts) {
+  constructor(term: Term, parts: TimeLimitsParts) {
+    this.#term = term;
     this.#parts = parts;
     for (const service of parts.state.services()) this.serviceChanged(service.name, service);
-    this.#timer = parts.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
+    term.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
   }
 
   /** Updates the deadlines of a service. @param change - without it, all instances of the service are read. */
   serviceChanged(name: string, service: Service | null, change?: ServiceChange): void {
     if (service === null) this.#withDeadline.delete(name);
     else this.#updateDeadlines(service, change);
-  }
-
-  stop(): void {
-    this.#stopped = true;
-    this.#timer.cancel();
   }
 
   #updateDeadlines(service: Service, change: ServiceChange | undefined): void {
@@ -93,9 +88,9 @@ export class TimeLimits {
       waiting.some(({ instance }) => isLastResortOver(instance, nowMs) || isExpiredForGood(instance, nowMs));
     if (isDue || (isWaiting && gateway.logClock.untilLoggingMs() <= 0)) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {
-        if (!this.#stopped) logger.warn("cannot end last resorts or remove instances, retrying", { error });
+        if (!this.#term.isOver) logger.warn("cannot end last resorts or remove instances, retrying", { error });
       });
     }
-    if (!this.#stopped) this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => void this.#check());
+    this.#term.clock.setTimer(CHECK_MS, () => void this.#check());
   }
 }

@@ -2,8 +2,8 @@ import { instanceKey, isAbsent, passesOwnChecks } from "@dister/model/services";
 import type { Clock, ServiceInstance, StateReader, Timer } from "@dister/types";
 import type { ServiceChange } from "@dister/types/internal";
 import { isOwnMachine, writtenAddress } from "@dister/types/internal/addresses";
-import type { Checker } from "../checker.ts";
-import { hasTtl, type Instances } from "../instances.ts";
+import type { Checker } from "./checker.ts";
+import { hasTtl, type Instances } from "./instances.ts";
 import { PacedQueue } from "./paced-queue.ts";
 
 const CONNECTIONS_PER_SECOND = 100;

@@ -1,7 +1,7 @@
 import type { Status } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
-import type { KnownInstance } from "./instances.ts";
+import type { KnownInstance } from "../../features/health/instances.ts";
 import { majorityDecision, meanLatencyMs, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 
 function known(definedIndex = 5): KnownInstance {

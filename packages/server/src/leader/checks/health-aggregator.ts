@@ -1,16 +1,17 @@
 import type { PeerProgress } from "@dister/raft/internal";
-import type { Clock, Logger, NodeId, Scheduler, StateReader, Timer } from "@dister/types";
+import type { Logger, NodeId, Scheduler, StateReader } from "@dister/types";
 import type { ServiceChange } from "@dister/types/internal";
-import type { LeaderGateway } from "../../gateway/leader-timers.ts";
+import type { Checker } from "../../features/health/checker.ts";
+import { type Instances, instanceKeyOf, type KnownCheck } from "../../features/health/instances.ts";
+import { VOTES_EVERY_MS } from "../../features/health/report-sender.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
-import type { Checker } from "./checker.ts";
-import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
+import type { Presence } from "../presence.ts";
+import type { Term } from "../term.ts";
+import type { LeaderGateway } from "../ttl-deadlines.ts";
 import { majorityDecision, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
 import { TimeLimits } from "./time-limits.ts";
 
-/** Maximum time between two reports of a member, in milliseconds. */
-export const VOTES_EVERY_MS = 2_000;
 /** Time after which the reports of a silent observer are dropped, in milliseconds. */
 const SILENT_MS = 3 * VOTES_EVERY_MS;
 
@@ -18,7 +19,7 @@ export interface HealthAggregatorParts {
   readonly self: NodeId;
   readonly state: Pick<StateReader, "service" | "services" | "machines">;
   readonly gateway: LeaderGateway;
-  readonly clock: Clock;
+  readonly presence: Pick<Presence, "heardMs">;
   readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly instances: Instances;
@@ -39,25 +40,26 @@ export interface HealthAggregatorParts {
  * each check by the majority of its observers, and writes changes of status to the log.
  */
 export class HealthAggregator {
+  readonly #term: Term;
   readonly #parts: HealthAggregatorParts;
   readonly #reports = new ObserverReports();
   readonly #publisher: StatusPublisher;
   readonly #timeLimits: TimeLimits;
-  /** When each observer has last reported. For an agent that has reported once, a heartbeat counts too. */
+  /** When each observer has last reported. */
   readonly #reportedMs = new Map<NodeId, number>();
   /** The agents that have sent all their results since they were last silent. The others have sent at most some changes. */
   readonly #completeAgents = new Set<string>();
   /** The members that the leader has not heard from for `SILENT_MS`. They do not vote. */
   #down: ReadonlySet<NodeId> = new Set();
-  #timer: Timer;
 
-  constructor(parts: HealthAggregatorParts, { dampingMs }: { dampingMs: number }) {
+  constructor(term: Term, parts: HealthAggregatorParts, { dampingMs }: { dampingMs: number }) {
+    this.#term = term;
     this.#parts = parts;
-    const { gateway, clock, scheduler, logger, instances, state, waitsForLogTime } = parts;
+    const { gateway, scheduler, logger, instances, state, waitsForLogTime } = parts;
     const decide = (known: KnownCheck) => this.decisionOf(known);
-    this.#publisher = new StatusPublisher({ gateway, clock, scheduler, logger, instances, decide }, dampingMs);
-    this.#timeLimits = new TimeLimits({ state, gateway, clock, logger, waitsForLogTime });
-    this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
+    this.#publisher = new StatusPublisher(term, { gateway, scheduler, logger, instances, decide }, dampingMs);
+    this.#timeLimits = new TimeLimits(term, { state, gateway, logger, waitsForLogTime });
+    term.unpausedClock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
   }
 
   /** Schedules a decision after a change of an instance's status or check result. */
@@ -85,7 +87,7 @@ export class HealthAggregator {
    */
   record(observer: NodeId, votes: readonly ObserverReport[], isAgent = false): boolean {
     const isNew = !this.#reportedMs.has(observer);
-    this.#reportedMs.set(observer, this.#parts.clock.nowMs());
+    this.#reportedMs.set(observer, this.#term.unpausedClock.nowMs());
     const { instances, observersOf } = this.#parts;
     for (const vote of votes) {
       // Ignore former observers. They keep running a check until they have worked through all their new assignments.
@@ -102,13 +104,8 @@ export class HealthAggregator {
     if (isAll) this.#completeAgents.add(agent);
   }
 
-  /**
-   * Takes the heartbeats of agents, which say that their results still hold.
-   * @returns those of the agents whose results are not all known here.
-   */
-  heard(agents: readonly string[]): string[] {
-    const nowMs = this.#parts.clock.nowMs();
-    for (const agent of agents) if (this.#reportedMs.has(agent)) this.#reportedMs.set(agent, nowMs);
+  /** Returns those of the agents whose results are not all known here. */
+  incomplete(agents: readonly string[]): string[] {
     return agents.filter((agent) => !this.#completeAgents.has(agent));
   }
 
@@ -117,16 +114,16 @@ export class HealthAggregator {
     return this.#votesOf(known, this.#parts.observersOf(known));
   }
 
-  /** Whole milliseconds since the last report of an observer; undefined for this node. */
+  /** Whole milliseconds since an observer has last vouched for its results; undefined for this node. */
   silentMs(observer: NodeId): number | undefined {
-    const reportedMs = this.#reportedMs.get(observer);
-    return reportedMs === undefined ? undefined : Math.round(this.#parts.clock.nowMs() - reportedMs);
+    if (!this.#reportedMs.has(observer)) return undefined;
+    return Math.round(this.#term.unpausedClock.nowMs() - this.#vouchedMs(observer));
   }
 
-  stop(): void {
-    this.#timer.cancel();
-    this.#publisher.stop();
-    this.#timeLimits.stop();
+  /** The heartbeat of an agent says that the results which it has reported still hold. */
+  #vouchedMs(observer: NodeId): number {
+    const reportedMs = this.#reportedMs.get(observer)!;
+    return Math.max(reportedMs, this.#parts.presence.heardMs(observer) ?? reportedMs);
   }
 
   #votesOf(known: KnownCheck, observers: readonly NodeId[]): NamedReport[] {
@@ -148,11 +145,11 @@ export class HealthAggregator {
   }
 
   #decideDue(): void {
-    const { clock } = this.#parts;
-    this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
+    const clock = this.#term.unpausedClock;
+    clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
     const dueMs = clock.nowMs() - SILENT_MS;
     const silent = new Set<NodeId>();
-    for (const [observer, reportedMs] of this.#reportedMs) if (reportedMs < dueMs) silent.add(observer);
+    for (const observer of this.#reportedMs.keys()) if (this.#vouchedMs(observer) < dueMs) silent.add(observer);
     for (const observer of silent) {
       this.#reportedMs.delete(observer);
       this.#completeAgents.delete(observer);

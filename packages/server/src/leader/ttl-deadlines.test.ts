@@ -23,7 +23,7 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
     const id = await addLease(bench);
     await bench.pass(TIMER_MS / 2);
     await bench.elect();
-    await bench.leases.renewAsLeader([id]);
+    await bench.leader.leases.renew([id]);
     return () => bench.state.lease(id) === undefined;
   },
   "the delay of a lock": async (bench) => {
@@ -102,7 +102,7 @@ test("only the first renewals and reports at a leader are in the log, and they s
   await bench.register(workers(["a", "b"], {}, TIMER_MS));
   const renewAll = () =>
     Promise.all([
-      ...ids.map((id) => bench.leases.renewAsLeader([id])),
+      ...ids.map((id) => bench.leader.leases.renew([id])),
       ...["a", "b"].map((id) => bench.report({ name: "mailer", id })),
     ]);
   await renewAll();
@@ -123,9 +123,9 @@ test("the time left of a lease continues at the next leader", async () => {
   const endless = await bench.write({ type: "leaseAdd", lease: { ttlMs: 0 } });
   await bench.pass(20_000);
   await bench.elect();
-  expect(bench.leases.leftAsLeader(null)).toEqual([
+  expect(bench.leader.leases.left(null)).toEqual([
     [id, expect.closeTo(40_000, -3)],
     [endless, null],
   ]);
-  expect(bench.leases.leftAsLeader(7)).toEqual([]);
+  expect(bench.leader.leases.left(7)).toEqual([]);
 });

@@ -1,15 +1,16 @@
 import { DisterError, LIMITS, type Logger, type StateReader, type Timer } from "@dister/types";
 import type { CheckState, StatusChange } from "@dister/types/internal";
-import { BatchedWrites, type LeaderTerm, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
-import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
-import type { LeaseKeeper } from "../leases/lease-keeper.ts";
-import type { Instances, KnownCheck } from "./instances.ts";
+import type { Instances, KnownCheck } from "../../features/health/instances.ts";
+import type { LeaseKeeper } from "../lease-keeper.ts";
+import type { Term } from "../term.ts";
+import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../ttl-deadlines.ts";
 import { type Decision, logChange, statusChange, WRITE_INSTANCES } from "./status-publisher.ts";
 
 /** Time after which a failed write of an expiry is repeated, in milliseconds. */
 const AGAIN_MS = 100;
 
-interface TtlChecksParts extends LeaderTerm {
+interface TtlChecksParts {
+  readonly gateway: LeaderGateway;
   readonly state: Pick<StateReader, "instance">;
   readonly instances: Pick<Instances, "check" | "checks">;
   readonly leases: Pick<LeaseKeeper, "graceMs">;
@@ -35,22 +36,25 @@ interface Countdown {
  * the check critical. A report is the application's own statement, so `rise`, `fall`, and damping do not apply. A report that
  * changes nothing is not written to the log.
  *
- * Reports are refused until the deadlines of the new term are in the log (`#isStarted`), and again after {@link stop}.
+ * Reports are refused until the deadlines of the new term are in the log (`#isStarted`).
  */
 export class TtlChecks {
+  readonly #term: Term;
   readonly #parts: TtlChecksParts;
-  readonly #clock: UnpausedClock;
   readonly #writes: BatchedWrites<StatusChange>;
   readonly #countdowns = new Map<string, Countdown>();
   /** The keys of the TTL checks that have a running timer, and whose deadline is also stored in the replicated state. */
   readonly #logged = new Set<string>();
   #isStarted = false;
 
-  constructor(parts: TtlChecksParts) {
+  constructor(term: Term, parts: TtlChecksParts) {
+    this.#term = term;
     this.#parts = parts;
-    this.#clock = new UnpausedClock(parts.clock);
     const changesMax = WRITE_INSTANCES * LIMITS.instanceChecksMax;
-    this.#writes = new BatchedWrites(parts, changesMax, (changes) => ({ type: "serviceStatus", changes }));
+    this.#writes = new BatchedWrites({ term, gateway: parts.gateway }, changesMax, (changes) => ({
+      type: "serviceStatus",
+      changes,
+    }));
     void this.#start();
   }
 
@@ -69,12 +73,7 @@ export class TtlChecks {
   /** Milliseconds since the last report; the whole TTL if there has been none in this term. */
   silentMs({ key, definition }: KnownCheck): number {
     const reportedMs = this.#countdowns.get(key)?.reportedMs;
-    return reportedMs === undefined ? definition.ttlMs! : Math.round(this.#parts.clock.nowMs() - reportedMs);
-  }
-
-  stop(): void {
-    this.#isStarted = false;
-    for (const { timer } of this.#countdowns.values()) timer.cancel();
+    return reportedMs === undefined ? definition.ttlMs! : Math.round(this.#term.clock.nowMs() - reportedMs);
   }
 
   /** Starts or ends the countdown of a check that may be new, redefined, or removed. */
@@ -106,7 +105,7 @@ export class TtlChecks {
     countdown.timer.cancel();
     countdown.timer = this.#expireIn(known.key, known.definition.ttlMs!);
     countdown.reportCount++;
-    countdown.reportedMs = this.#parts.clock.nowMs();
+    countdown.reportedMs = this.#term.clock.nowMs();
     const change = statusChange(known, decision);
     const { status, output, endsAtMs } = this.#stored(known);
     if (status === change.status && output === change.output && endsAtMs === undefined && !countdown.pending) return;
@@ -121,8 +120,8 @@ export class TtlChecks {
     const all = (): KnownCheck[] => [...this.#parts.instances.checks()].filter(({ type }) => type === "ttl");
     const lacksDeadline = ({ status, endsAtMs }: CheckState): boolean => status !== "critical" && !endsAtMs;
     const isMissing = (): boolean => all().some((known) => lacksDeadline(this.#stored(known)));
-    await startTimers(this.#parts, "checks", isMissing);
-    this.#isStarted = !this.#parts.isOver();
+    await startTimers({ term: this.#term, gateway: this.#parts.gateway }, "checks", isMissing);
+    this.#isStarted = !this.#term.isOver;
     for (const { key } of all()) this.update(key);
   }
 
@@ -135,8 +134,8 @@ export class TtlChecks {
   }
 
   /** @param dueMs - when the TTL runs out, if that is not when the timer fires. */
-  #expireIn(key: string, ms: number, dueMs = this.#clock.nowMs() + ms): Timer {
-    return this.#clock.setTimer(Math.max(0, ms), () => void this.#expire(key, dueMs));
+  #expireIn(key: string, ms: number, dueMs = this.#term.unpausedClock.nowMs() + ms): Timer {
+    return this.#term.unpausedClock.setTimer(Math.max(0, ms), () => void this.#expire(key, dueMs));
   }
 
   async #expire(key: string, dueMs: number): Promise<void> {
@@ -145,7 +144,7 @@ export class TtlChecks {
     if (known === undefined || countdown?.definedIndex !== known.instance.definedIndex) return;
     const { status } = known.published;
     if (status === "critical" && !countdown.pending) return;
-    const overdueMs = this.#clock.nowMs() - dueMs;
+    const overdueMs = this.#term.unpausedClock.nowMs() - dueMs;
     const graceMs = this.#parts.leases.graceMs({
       agent: known.instance.agent,
       ttlMs: known.definition.ttlMs!,
@@ -159,7 +158,7 @@ export class TtlChecks {
     const { reportCount } = countdown;
     await this.#write(known, countdown, statusChange(known, { status: "critical", output })).catch(() => {
       const isCurrent = this.#countdowns.get(key) === countdown && countdown.reportCount === reportCount;
-      if (isCurrent && !this.#parts.isOver()) countdown.timer = this.#expireIn(key, AGAIN_MS, dueMs);
+      if (isCurrent) countdown.timer = this.#expireIn(key, AGAIN_MS, dueMs);
     });
   }
 

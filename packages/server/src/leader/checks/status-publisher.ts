@@ -1,8 +1,9 @@
 import { isInDoubt, ownStatus, worstStatus } from "@dister/model/services";
-import { type Clock, LIMITS, type Logger, type Scheduler, type Timer } from "@dister/types";
+import { LIMITS, type Logger, type Scheduler } from "@dister/types";
 import { CHECK_STATUSES, type CheckStatus, type StatusChange } from "@dister/types/internal";
+import type { Instances, KnownCheck, KnownInstance } from "../../features/health/instances.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
-import type { Instances, KnownCheck, KnownInstance } from "./instances.ts";
+import type { Term } from "../term.ts";
 
 /** Time in which decisions are batched, in milliseconds. */
 const COALESCE_MS = 20;
@@ -24,7 +25,6 @@ export interface Decision {
 
 export interface PublisherParts {
   readonly gateway: Pick<Gateway, "writeAsLeader">;
-  readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly instances: Pick<Instances, "get">;
@@ -46,6 +46,7 @@ interface Result extends Omit<Decision, "status"> {
  * separate window. An instance stays in `#open`, and is evaluated again, until its decisions are published or obsolete.
  */
 export class StatusPublisher {
+  readonly #term: Term;
   readonly #parts: PublisherParts;
   readonly #dampingMs: number;
   /** Keys of instances to evaluate. */
@@ -54,10 +55,11 @@ export class StatusPublisher {
   readonly #pending = new Map<string, Result>();
   /** For each instance, the time of the last write that changed checks without changing the status of the instance. */
   readonly #minorWriteMs = new Map<string, number>();
-  #timer: Timer | null = null;
-  #stopped = false;
+  /** True from the planning of a write until its end. */
+  #isPlanned = false;
 
-  constructor(parts: PublisherParts, dampingMs: number) {
+  constructor(term: Term, parts: PublisherParts, dampingMs: number) {
+    this.#term = term;
     this.#parts = parts;
     this.#dampingMs = dampingMs;
   }
@@ -68,14 +70,10 @@ export class StatusPublisher {
     this.#plan(COALESCE_MS);
   }
 
-  stop(): void {
-    this.#stopped = true;
-    this.#timer?.cancel();
-  }
-
   #plan(ms: number): void {
-    if (this.#stopped || this.#timer !== null) return;
-    this.#timer = this.#parts.clock.setTimer(ms, () => void this.#publish());
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    this.#term.clock.setTimer(ms, () => void this.#publish());
   }
 
   async #publish(): Promise<void> {
@@ -86,10 +84,10 @@ export class StatusPublisher {
       const changes = this.#evaluate(key);
       if (changes.length > 0) due.push(changes);
       if (due.length === WRITE_INSTANCES) await this.#write(due.splice(0).flat());
-      if (this.#stopped) return;
+      if (this.#term.isOver) return;
     }
     if (due.length > 0) await this.#write(due.flat());
-    this.#timer = null;
+    this.#isPlanned = false;
     if (this.#open.size > 0) this.#plan(AGAIN_MS);
   }
 
@@ -97,13 +95,14 @@ export class StatusPublisher {
     const { gateway, logger } = this.#parts;
     await gateway.writeAsLeader({ type: "serviceStatus", changes }).catch((error: unknown) => {
       // The next evaluation, by this leader or the next, repeats the write.
-      if (!this.#stopped) logger.warn("cannot replicate a status change, retrying", { error });
+      if (!this.#term.isOver) logger.warn("cannot replicate a status change, retrying", { error });
     });
   }
 
   /** Returns the changes of an instance's check statuses that should be written to the log now. */
   #evaluate(key: string): StatusChange[] {
-    const { instances, clock } = this.#parts;
+    const { instances } = this.#parts;
+    const { clock } = this.#term;
     const known = instances.get(key);
     if (known === undefined) {
       for (const byKey of [this.#open, this.#pending, this.#minorWriteMs]) byKey.delete(key);

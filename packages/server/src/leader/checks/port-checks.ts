@@ -1,15 +1,16 @@
 import { instanceKey, isAbsent, isInDoubt, passesOwnChecks } from "@dister/model/services";
-import type { Clock, LeaseId, Logger, Scheduler, ServiceInstance, StateReader, Timer } from "@dister/types";
-import type { MachineChange, PortChange, PortFailure, ServiceChange } from "@dister/types/internal";
-import type { Gateway } from "../../../gateway/gateway.ts";
-import type { Checker } from "../checker.ts";
-import type { HealthAggregator } from "../health-aggregator.ts";
-import type { Instances, KnownInstance } from "../instances.ts";
-import { WRITE_INSTANCES } from "../status-publisher.ts";
-import type { TtlChecks } from "../ttl-checks.ts";
-import { AgentSilence } from "./agent-silence.ts";
-import { PacedQueue } from "./paced-queue.ts";
-import type { ReachablePorts } from "./reachable-ports.ts";
+import type { LeaseId, Logger, ServiceInstance, StateReader } from "@dister/types";
+import type { PortChange, PortFailure, ServiceChange } from "@dister/types/internal";
+import type { Checker } from "../../features/health/checker.ts";
+import type { Instances, KnownInstance } from "../../features/health/instances.ts";
+import { PacedQueue } from "../../features/health/paced-queue.ts";
+import type { ReachablePorts } from "../../features/health/reachable-ports.ts";
+import type { Gateway } from "../../gateway/gateway.ts";
+import type { Presence } from "../presence.ts";
+import type { Term } from "../term.ts";
+import type { HealthAggregator } from "./health-aggregator.ts";
+import { WRITE_INSTANCES } from "./status-publisher.ts";
+import type { TtlChecks } from "./ttl-checks.ts";
 
 const CONNECTIONS_PER_SECOND = 500;
 /**
@@ -23,16 +24,14 @@ const COALESCE_MS = 20;
 const AGAIN_MS = 100;
 
 export interface PortChecksParts {
-  readonly state: Pick<StateReader, "machines" | "machineOfAgent" | "instancesOfAgent">;
+  readonly state: Pick<StateReader, "machineOfAgent" | "instancesOfAgent">;
   readonly gateway: Pick<Gateway, "writeAsLeader">;
   readonly instances: Pick<Instances, "get" | "keys">;
   readonly reachable: Pick<ReachablePorts, "has">;
   readonly aggregator: Pick<HealthAggregator, "decisionOf">;
   readonly ttlChecks: Pick<TtlChecks, "reportCount">;
   readonly checker: Pick<Checker, "connect">;
-  /** Stands still while this process is paused. */
-  readonly clock: Pick<Clock, "nowMs" | "setTimer">;
-  readonly scheduler: Scheduler;
+  readonly presence: Pick<Presence, "listen" | "silentAgents" | "fallSilent">;
   readonly logger: Logger;
 }
 
@@ -53,8 +52,8 @@ interface Silence {
  * been heard and has reported the instance's checks anew, or when the instance renews a lease of its own.
  */
 export class PortChecks {
+  readonly #term: Term;
   readonly #parts: PortChecksParts;
-  readonly #agents: AgentSilence;
   readonly #silences = new Map<string, Silence>();
   /** The leases of the silent agents' instances that have not been renewed during the silence. */
   readonly #unrenewed = new Set<LeaseId>();
@@ -63,48 +62,29 @@ export class PortChecks {
   readonly #connecting = new Set<string>();
   readonly #found = new Map<string, PortChange>();
   readonly #stored = new Set<string>();
-  #timer: Timer | undefined;
-  #isStopped = false;
+  /** True from the planning of a write until its end. */
+  #isPlanned = false;
 
-  constructor(parts: PortChecksParts) {
-    const { state, instances, clock, scheduler } = parts;
+  constructor(term: Term, parts: PortChecksParts) {
+    const { instances, presence } = parts;
+    this.#term = term;
     this.#parts = parts;
-    this.#queue = new PacedQueue(clock, CONNECTIONS_PER_SECOND, (key) => this.#check(key));
-    const onChange = (agent: string, isSilent: boolean) =>
-      isSilent ? this.#beginSilence(agent) : this.#endSilence(agent);
-    this.#agents = new AgentSilence({ clock, scheduler, onChange });
-    // A new leader cannot know the last heartbeats, so it gives each agent its full time, unless a port has already failed.
-    for (const machine of state.machines()) this.#agents.heard(machine);
+    this.#queue = new PacedQueue(term.unpausedClock, CONNECTIONS_PER_SECOND, (key) => this.#check(key));
+    for (const agent of presence.silentAgents()) this.#beginSilence(agent);
+    presence.listen({
+      silenceChanged: (agent, isSilent) => (isSilent ? this.#beginSilence(agent) : this.#endSilence(agent)),
+    });
     for (const key of instances.keys()) this.#track(key);
-    for (const key of this.#stored) this.#agents.fallSilent(instances.get(key)!.instance.agent!);
-  }
-
-  /** Takes the agents that have sent a heartbeat to any member. */
-  heard(agents: readonly string[]): void {
-    for (const agent of agents) {
-      const machine = this.#parts.state.machineOfAgent(agent);
-      if (machine !== undefined) this.#agents.heard(machine);
-    }
+    // A new leader gives each agent its full time, unless a port has already failed.
+    for (const key of this.#stored) presence.fallSilent(instances.get(key)!.instance.agent!);
   }
 
   leasesRenewed(ids: readonly LeaseId[]): void {
     for (const id of ids) this.#unrenewed.delete(id);
   }
 
-  machineChanged(change: MachineChange): void {
-    this.#agents.machineChanged(change);
-  }
-
   serviceChanged({ name, instances }: ServiceChange): void {
     for (const { id } of instances) this.#track(instanceKey({ service: name, id }));
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#agents.stop();
-    for (const agent of this.#silences.keys()) this.#endSilence(agent);
-    this.#queue.clear();
-    this.#timer?.cancel();
   }
 
   #track(key: string): void {
@@ -115,7 +95,7 @@ export class PortChecks {
 
   #beginSilence(agent: string): void {
     const leases = this.#instancesOf(agent).flatMap(({ instance }) => instance.lease ?? []);
-    const silence = { sinceMs: this.#parts.clock.nowMs(), leases };
+    const silence = { sinceMs: this.#term.unpausedClock.nowMs(), leases };
     for (const id of leases) this.#unrenewed.add(id);
     this.#silences.set(agent, silence);
     this.#round(agent, silence);
@@ -129,7 +109,8 @@ export class PortChecks {
   }
 
   #round(agent: string, silence: Silence): void {
-    const { state, clock } = this.#parts;
+    const { state } = this.#parts;
+    const clock = this.#term.unpausedClock;
     const open = this.#instancesOf(agent).filter(({ instance }) => this.#isWorthChecking(instance));
     if (open.length === 0 && state.machineOfAgent(agent)?.lease === undefined) return;
     for (const { key } of open) this.#queue.add(key);
@@ -175,23 +156,25 @@ export class PortChecks {
   }
 
   #plan(ms: number): void {
-    if (!this.#isStopped) this.#timer ??= this.#parts.clock.setTimer(ms, () => void this.#publish());
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    this.#term.unpausedClock.setTimer(ms, () => void this.#publish());
   }
 
   async #publish(): Promise<void> {
     const { gateway, logger } = this.#parts;
     const changes = [...this.#takeFailures(), ...this.#endedFailures()];
     try {
-      for (let at = 0; at < changes.length && !this.#isStopped; at += WRITE_INSTANCES) {
+      for (let at = 0; at < changes.length && !this.#term.isOver; at += WRITE_INSTANCES) {
         const part = changes.slice(at, at + WRITE_INSTANCES);
         await gateway.writeAsLeader({ type: "portStatus", changes: part });
         logChanges(logger, part);
       }
     } catch (error) {
       // The next connection finds a failure again, and the next search finds those that are over.
-      if (!this.#isStopped) logger.warn("cannot replicate a port failure, retrying", { error });
+      if (!this.#term.isOver) logger.warn("cannot replicate a port failure, retrying", { error });
     }
-    this.#timer = undefined;
+    this.#isPlanned = false;
     if (this.#found.size + this.#stored.size > 0) this.#plan(this.#found.size > 0 ? COALESCE_MS : AGAIN_MS);
   }
 

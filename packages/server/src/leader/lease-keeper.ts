@@ -1,6 +1,8 @@
 import { instanceKey, isDependencyMet } from "@dister/model/services";
 import type { CoreStatus } from "@dister/raft/internal";
 import {
+  type ChangeEvent,
+  type Clock,
   DisterError,
   type Lease,
   type LeaseId,
@@ -10,10 +12,10 @@ import {
   type Timer,
 } from "@dister/types";
 import type { MachineChange, ServiceChange } from "@dister/types/internal";
-import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
-import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
-import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
-import { type HeardAgent, OVERDUE_MS_MAX, ReturningAgents } from "./returning-agents.ts";
+import type { Presence } from "./presence.ts";
+import { OVERDUE_MS_MAX, ReturningAgents } from "./returning-agents.ts";
+import type { Term } from "./term.ts";
+import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "./ttl-deadlines.ts";
 
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
@@ -28,8 +30,8 @@ const INSTANCES_MAX = 2_500;
  */
 const OVER = Number.NEGATIVE_INFINITY;
 
-export interface LeaseKeeperParts extends LeaderCaller {
-  readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "membership"> };
+export interface LeaseKeeperParts {
+  readonly raft: { status(): Pick<CoreStatus, "membership"> };
   readonly state: Pick<
     StateReader,
     | "lease"
@@ -44,6 +46,7 @@ export interface LeaseKeeperParts extends LeaderCaller {
     | "onChange"
   >;
   readonly gateway: LeaderGateway;
+  readonly presence: Pick<Presence, "listen" | "heardMs" | "returnedMs">;
   readonly logger: Logger;
   /** Default: `LIMITS.smallClusterMachinesMax`. */
   readonly smallMachinesMax?: number | undefined;
@@ -59,26 +62,25 @@ interface OverdueTtl {
 }
 
 /**
- * Runs on the leader, and ends leases that are not renewed in time, or that depend on a member, an agent, or an instance that is
+ * Runs during one term of the leader, and ends leases that are not renewed in time, or that depend on a member, an agent, or an instance that is
  * gone. It also ends lock delays: the time for which a lock stays unavailable after its holder was lost.
  *
  * Each leader writes only the first renewal of a lease to the log, and tracks later renewals in memory; see
- * `gateway/leader-timers.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
+ * `ttl-deadlines.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
  * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. In a large
  * cluster, the leases of a machine last up to a minute longer while the fleet reconnects; see {@link ReturningAgents}.
  *
- * The keeper is *inactive* (`#term` is 0), *starting* (it leads, but `#expiresMs` is null until the deadlines are in the log), or
- * *active*. Only an active keeper accepts renewals. A lease whose expiry is `OVER` is never renewed again in that term.
+ * The keeper is *starting* until the deadlines are in the log, and then *active* (`#returning` is set). Only an active keeper accepts
+ * renewals. A lease whose expiry is `OVER` is never renewed again in that term.
  */
 export class LeaseKeeper {
+  readonly #term: Term;
   readonly #parts: LeaseKeeperParts;
-  readonly #clock: UnpausedClock;
-  /** The term in which this node is the leader; 0 while it is not. */
-  #term = 0;
-  /** The time at which each lease expires. Null until this node, as a new leader, has written the leases' deadlines to the log. */
-  #expiresMs: Map<LeaseId, number> | null = null;
-  #renewals: BatchedWrites<LeaseId> | null = null;
-  #returning: ReturningAgents | null = null;
+  readonly #clock: Clock;
+  /** The time at which each lease expires. */
+  readonly #expiresMs = new Map<LeaseId, number>();
+  readonly #renewals: BatchedWrites<LeaseId>;
+  #returning: ReturningAgents | undefined;
   /**
    * For each lock that is blocked for a while after losing its holder, when it becomes available again. The times are log times:
    * milliseconds since the cluster was created.
@@ -92,58 +94,18 @@ export class LeaseKeeper {
   readonly #ending = new Set<LeaseId>();
   #timer: Timer | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
-  #stopListening: (() => void) | null = null;
 
-  constructor(parts: LeaseKeeperParts) {
-    this.#parts = parts;
-    this.#clock = new UnpausedClock(parts.clock);
-  }
-
-  start(): void {
-    const { state } = this.#parts;
-    this.#stopListening = state.onChange((event) => {
-      if (this.#expiresMs === null) return;
-      if (event.type === "lease") this.#leaseChanged(event.id, event.lease);
-      if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
-      if (event.type === "members") for (const lease of state.leases()) this.#endIfOrphaned(lease);
-      if (event.type === "service") this.#serviceChanged(event);
-      if (event.type === "machine") this.#machineChanged(event);
-    });
-    this.statusChanged();
-  }
-
-  stop(): void {
-    this.#stopListening?.();
-    this.#stopListening = null;
-    this.statusChanged();
-  }
-
-  /** Call this after a change of Raft's status. */
-  statusChanged(): void {
-    const term = this.#ledTerm();
-    if (term === this.#term) return;
+  constructor(term: Term, parts: LeaseKeeperParts) {
     this.#term = term;
-    this.#timer?.cancel();
-    this.#dueMs = Number.POSITIVE_INFINITY;
-    this.#expiresMs = null;
-    this.#delays.clear();
-    this.#dependent.clear();
-    this.#ofInstance.clear();
-    if (term > 0) void this.#load(term);
-  }
-
-  /**
-   * Renews leases through the leader. This can be called on any member.
-   * @returns the leases. Each is valid for its TTL from the time of the call, even if the leader changes.
-   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if a lease has ended, or dates from before a restore or recovery of the
-   * cluster; no lease is renewed then. `DISTER_ERR_NO_LEADER`.
-   */
-  renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
-    return atAnyLeader(this.#parts, "lease.renew", ids);
+    this.#parts = parts;
+    this.#clock = term.unpausedClock;
+    const writer = { term, gateway: parts.gateway };
+    this.#renewals = new BatchedWrites(writer, LIMITS.leasesPerWriteMax, (leases) => ({ type: "leaseRenew", leases }));
+    void this.#start();
   }
 
   /** Renews leases on the leader, for the call `lease.renew`. A majority must already have confirmed that this node still leads. */
-  async renewAsLeader(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
+  async renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
     const { state } = this.#parts;
     const expiresMs = this.#started();
     const leases = ids.map((id) => {
@@ -156,7 +118,7 @@ export class LeaseKeeper {
       expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, this.#clock.nowMs() + ttlMs));
     // Write the renewal of each lease that has a deadline in the log. Otherwise, the next leader would end it at that deadline.
     const logged = leases.filter(({ endsAtMs }) => endsAtMs !== undefined);
-    await Promise.all(logged.map(({ id }) => this.#renewals!.write(id)));
+    await Promise.all(logged.map(({ id }) => this.#renewals.write(id)));
     return leases;
   }
 
@@ -166,27 +128,24 @@ export class LeaseKeeper {
    */
   renewAgents(agents: readonly string[]): void {
     this.#started();
-    const known = agents.flatMap((id) => this.#agent(id) ?? []);
-    for (const agent of known) this.#returning!.heard(agent);
-    this.#renewUnawaited(known.map(({ lease }) => lease));
+    this.#renewUnawaited(agents.flatMap((agent) => this.#renewableLeaseOf(agent) ?? []));
   }
 
   /**
    * Decides whether a TTL that has run out must wait, because it belongs to a machine of a large fleet that is still reconnecting.
    * @returns the milliseconds after which to ask again, or 0 if the TTL ends now.
    */
-  graceMs({ agent: id, ttlMs, overdueMs }: OverdueTtl): number {
+  graceMs({ agent, ttlMs, overdueMs }: OverdueTtl): number {
     const leftMs = OVERDUE_MS_MAX - overdueMs;
-    if (id === undefined || leftMs <= 0 || !this.#isLarge) return 0;
-    if (this.#expiresMs === null) return SEARCH_MS;
-    const agent = this.#agent(id);
-    if (agent === undefined) return 0;
-    const awaitedMs = this.#returning!.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs();
+    if (agent === undefined || leftMs <= 0 || !this.#isLarge) return 0;
+    if (this.#returning === undefined) return SEARCH_MS;
+    if (this.#renewableLeaseOf(agent) === undefined) return 0;
+    const awaitedMs = this.#returning.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs();
     return Math.max(0, Math.ceil(Math.min(leftMs, awaitedMs)));
   }
 
   /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
-  leftAsLeader(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
+  left(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
     const expiresMs = this.#started();
     const nowMs = this.#clock.nowMs();
     const ids = only === null ? [...expiresMs.keys()] : [only].filter((id) => expiresMs.has(id));
@@ -201,43 +160,39 @@ export class LeaseKeeper {
     return state.machines().length > smallMachinesMax;
   }
 
-  /** Returns an agent if it has a lease that can be renewed. */
-  #agent(id: string): (HeardAgent & { readonly lease: LeaseId }) | undefined {
+  #renewableLeaseOf(agent: string): LeaseId | undefined {
     const { state } = this.#parts;
-    const leaseId = state.machineOfAgent(id)?.lease;
-    if (leaseId === undefined) return undefined;
-    const { ttlMs, isInherited } = state.lease(leaseId)!;
-    const expiresMs = this.#expiresMs!.get(leaseId) ?? OVER;
-    if (isInherited || expiresMs === OVER) return undefined;
-    return { id, lease: leaseId, heardMs: expiresMs - ttlMs };
+    const id = state.machineOfAgent(agent)?.lease;
+    if (id === undefined || state.lease(id)!.isInherited) return undefined;
+    return (this.#expiresMs.get(id) ?? OVER) === OVER ? undefined : id;
   }
 
   /** The next heartbeat repeats a write that has failed. */
   #renewUnawaited(leases: readonly LeaseId[]): void {
-    this.renewAsLeader(leases).catch((error: unknown) => {
+    this.renew(leases).catch((error: unknown) => {
       this.#parts.logger.debug("renewals of agents not written", { error });
     });
   }
 
   #started(): Map<LeaseId, number> {
-    if (this.#expiresMs === null || this.#ledTerm() !== this.#term) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (this.#returning === undefined) throw new DisterError("DISTER_ERR_NO_LEADER");
     return this.#expiresMs;
   }
 
-  #ledTerm(): number {
-    const { role, term } = this.#parts.raft.status();
-    return role === "leader" && this.#stopListening !== null ? term : 0;
-  }
-
-  async #load(ledTerm: number): Promise<void> {
-    const { state, gateway, clock } = this.#parts;
-    const term = { gateway, clock, isOver: () => this.#ledTerm() !== ledTerm };
+  async #start(): Promise<void> {
+    const { state, gateway, presence } = this.#parts;
+    const term = this.#term;
     const isMissing = (): boolean => [...state.leases()].some(({ ttlMs, endsAtMs }) => ttlMs > 0 && !endsAtMs);
-    await startTimers(term, "leases", isMissing);
-    if (term.isOver()) return;
-    this.#expiresMs = new Map();
-    this.#renewals = new BatchedWrites(term, LIMITS.leasesPerWriteMax, (leases) => ({ type: "leaseRenew", leases }));
-    this.#returning = new ReturningAgents(this.#clock);
+    await startTimers({ term, gateway }, "leases", isMissing);
+    if (term.isOver) return;
+    const returning = new ReturningAgents(this.#clock, presence);
+    this.#returning = returning;
+    presence.listen({
+      returned: (agent, heardMs) => {
+        if (this.#renewableLeaseOf(agent) !== undefined) returning.returned(heardMs);
+      },
+    });
+    term.onEnd(state.onChange((event) => this.#stateChanged(event)));
     const logTimeMs = gateway.logClock.nowMs();
     for (const lease of state.leases())
       this.#add(lease, lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs);
@@ -246,9 +201,17 @@ export class LeaseKeeper {
     await this.#endDue();
   }
 
+  #stateChanged(event: ChangeEvent): void {
+    if (event.type === "lease") this.#leaseChanged(event.id, event.lease);
+    if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
+    if (event.type === "members") for (const lease of this.#parts.state.leases()) this.#endIfOrphaned(lease);
+    if (event.type === "service") this.#serviceChanged(event);
+    if (event.type === "machine") this.#machineChanged(event);
+  }
+
   #leaseChanged(id: LeaseId, lease: Lease | null): void {
     if (lease === null) {
-      this.#expiresMs!.delete(id);
+      this.#expiresMs.delete(id);
       for (const key of instanceKeys(this.#dependent.get(id))) {
         const leases = this.#ofInstance.get(key);
         if (leases?.delete(id) && leases.size === 0) this.#ofInstance.delete(key);
@@ -277,10 +240,10 @@ export class LeaseKeeper {
 
   #machineChanged({ machine, previous }: MachineChange): void {
     if (previous?.agent === undefined) return;
-    // A node that has restarted was down, so its first heartbeat must not count as the return of an agent that was only late.
+    // The first heartbeat of a node that has restarted is no return, so its lease would not wait for that heartbeat.
     const hasRestarted = previous.stopped ? !machine?.stopped : machine?.place?.boot !== previous.place?.boot;
-    const restarted = hasRestarted && this.#isLarge ? this.#agent(previous.agent) : undefined;
-    if (restarted !== undefined) this.#renewUnawaited([restarted.lease]);
+    const restarted = hasRestarted && this.#isLarge ? this.#renewableLeaseOf(previous.agent) : undefined;
+    if (restarted !== undefined) this.#renewUnawaited([restarted]);
     for (const lease of this.#dependent.values()) if (lease.agent === previous.agent) this.#endIfOrphaned(lease);
   }
 
@@ -297,7 +260,7 @@ export class LeaseKeeper {
   }
 
   #expire(id: LeaseId, atMs: number): void {
-    this.#expiresMs!.set(id, atMs);
+    this.#expiresMs.set(id, atMs);
     this.#schedule(atMs);
   }
 
@@ -315,7 +278,7 @@ export class LeaseKeeper {
   }
 
   #schedule(dueMs: number): void {
-    if (dueMs >= this.#dueMs || this.#expiresMs === null) return;
+    if (dueMs >= this.#dueMs) return;
     this.#timer?.cancel();
     this.#dueMs = dueMs;
     this.#timer = this.#clock.setTimer(Math.max(SEARCH_MS, dueMs - this.#clock.nowMs()), () => void this.#endDue());
@@ -323,7 +286,7 @@ export class LeaseKeeper {
 
   async #endDue(): Promise<void> {
     const { gateway, logger } = this.#parts;
-    if (this.#ledTerm() !== this.#term) return;
+    if (this.#term.isOver) return;
     this.#timer?.cancel();
     this.#dueMs = Number.POSITIVE_INFINITY;
     const leases = this.#findExpired();
@@ -336,7 +299,7 @@ export class LeaseKeeper {
     for (const id of leases) {
       this.#ending.add(id);
       // The lease stays unrenewable even if the write fails, because its entry can still be committed.
-      this.#expiresMs!.set(id, OVER);
+      this.#expiresMs.set(id, OVER);
     }
     try {
       await gateway.writeAsLeader({ type: "leaseEnd", leases, isExpiry: true });
@@ -358,7 +321,7 @@ export class LeaseKeeper {
     let nextMs = Number.POSITIVE_INFINITY;
     let keys = 0;
     let instances = 0;
-    for (const [id, expiresMs] of this.#expiresMs!) {
+    for (const [id, expiresMs] of this.#expiresMs) {
       if (this.#ending.has(id)) continue;
       const hasRoom = leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX && instances < INSTANCES_MAX;
       const dueMs = expiresMs > nowMs || expiresMs === OVER ? expiresMs : nowMs + this.#graceOf(id, nowMs - expiresMs);

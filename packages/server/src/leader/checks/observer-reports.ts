@@ -1,7 +1,6 @@
 import { type NodeId, STATUS } from "@dister/types";
-import type { CheckResults } from "@dister/types/internal";
+import type { KnownCheck } from "../../features/health/instances.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
-import type { KnownCheck } from "./instances.ts";
 import type { Decision } from "./status-publisher.ts";
 
 export type { ObserverReport };
@@ -77,10 +76,4 @@ export function majorityDecision(reports: readonly ObserverReport[], observerCou
 export function meanLatencyMs(votes: readonly NamedReport[]): number | undefined {
   const measured = votes.flatMap(([, { latencyMs }]) => (latencyMs === null ? [] : [latencyMs]));
   return measured.length === 0 ? undefined : measured.reduce((sum, ms) => sum + ms, 0) / measured.length;
-}
-
-export function resultState(result: ObserverReport): CheckResults["state"] {
-  if (result.status === null) return "unknown";
-  if (result.warning) return "warning";
-  return result.status === 0 ? "critical" : "passing";
 }

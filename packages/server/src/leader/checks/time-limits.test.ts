@@ -4,6 +4,7 @@ import type { Health } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { serviceOf, withState } from "../../../test/service-of.ts";
+import { Term } from "../term.ts";
 import { TimeLimits } from "./time-limits.ts";
 
 const LIMIT_MS = 10_000;
@@ -16,7 +17,8 @@ class Bench {
   fails = 0;
 
   watch(): TimeLimits {
-    const watch = new TimeLimits({
+    const term = new Term(this.clock);
+    const watch = new TimeLimits(term, {
       state: { machines: () => [], services: () => this.services },
       gateway: {
         writeAsLeader: async (command) => {
@@ -26,11 +28,10 @@ class Bench {
         },
         logClock: { nowMs: () => this.clock.nowMs() + 1_000, untilLoggingMs: () => Number.POSITIVE_INFINITY },
       },
-      clock: this.clock,
       logger: this.lines.logger,
       waitsForLogTime: () => false,
     });
-    stop = () => watch.stop();
+    stop = () => term.end();
     return watch;
   }
 
@@ -142,7 +143,8 @@ describe("TimeLimits", () => {
   it("a stopped watch writes nothing", async () => {
     const bench = new Bench();
     bench.services = [bench.service("silent")];
-    bench.watch().stop();
+    bench.watch();
+    stop();
     await bench.pass(2 * LIMIT_MS);
     expect([bench.written, bench.clock.pending]).toEqual([[], 0]);
   });

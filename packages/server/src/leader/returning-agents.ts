@@ -1,16 +1,11 @@
 import type { Clock } from "@dister/types";
-import { AGENT_SILENT_MS } from "../../peers/agent-messages.ts";
+import { AGENT_SILENT_MS } from "../peers/agent-messages.ts";
+import type { Presence } from "./presence.ts";
 
 /** The longest time by which the end of a TTL is postponed, in milliseconds. */
 export const OVERDUE_MS_MAX = 60_000;
 /** When no agent has returned for this many milliseconds, the fleet is complete. */
 const RETURN_GAP_MS = 7_500;
-
-/** An agent, and the time from which its lease runs. */
-export interface HeardAgent {
-  readonly id: string;
-  readonly heardMs: number;
-}
 
 /** The first heartbeat of an agent after a silence that began at `heardMs`. */
 interface Return {
@@ -33,34 +28,32 @@ export class ReturningAgents {
   readonly #electedMs: number;
   /** Both times rise from each return to the next, because a return replaces those whose silence did not begin earlier. */
   readonly #returns: Return[];
-  /** The time of each agent's last return, oldest first. */
-  readonly #returnedMs = new Map<string, number>();
+  readonly #presence: Pick<Presence, "heardMs" | "returnedMs">;
 
-  constructor(clock: Pick<Clock, "nowMs">) {
+  constructor(clock: Pick<Clock, "nowMs">, presence: Pick<Presence, "heardMs" | "returnedMs">) {
+    this.#presence = presence;
     this.#clock = clock;
     this.#electedMs = clock.nowMs();
     this.#returns = [{ heardMs: this.#electedMs, returnedMs: this.#electedMs }];
   }
 
-  /** Takes a heartbeat. @param agent - as it was known before that heartbeat. */
-  heard(agent: HeardAgent): void {
-    const silentSinceMs = this.#silentSinceMs(agent);
+  /** Takes the return of an agent. @param lastHeardMs - the last sign of life before that return. */
+  returned(lastHeardMs: number): void {
+    const silentSinceMs = this.#silentSinceMs(lastHeardMs);
     if (silentSinceMs === undefined) return;
     // Whole seconds keep the list short, however many agents return.
     const heardMs = silentSinceMs - (silentSinceMs % 1_000);
     const returnedMs = this.#clock.nowMs();
     while (this.#returns.length > 0 && this.#returns.at(-1)!.heardMs >= heardMs) this.#returns.pop();
     this.#returns.push({ heardMs, returnedMs });
-    this.#returnedMs.delete(agent.id);
-    this.#returnedMs.set(agent.id, returnedMs);
-    this.#forget(returnedMs - OVERDUE_MS_MAX);
+    while (this.#returns[0]!.returnedMs < returnedMs - OVERDUE_MS_MAX) this.#returns.shift();
   }
 
   /** Returns the time before which a TTL of this length must not end, if it is that of the agent or of a program on its machine. */
-  awaitedUntilMs(agent: HeardAgent, ttlMs: number): number {
+  awaitedUntilMs(agent: string, ttlMs: number): number {
     // A program cannot reach the servers before its agent does, so its TTL counts from the agent's return.
-    const ownMs = (this.#returnedMs.get(agent.id) ?? this.#electedMs) + ttlMs;
-    const silentSinceMs = this.#silentSinceMs(agent);
+    const ownMs = Math.max(this.#presence.returnedMs(agent) ?? this.#electedMs, this.#electedMs) + ttlMs;
+    const silentSinceMs = this.#silentSinceMs(this.#presence.heardMs(agent) ?? this.#electedMs);
     if (silentSinceMs === undefined) return ownMs;
     const last = this.#returns.findLast(({ heardMs }) => heardMs <= silentSinceMs + AGENT_SILENT_MS);
     if (last === undefined || last.returnedMs < silentSinceMs) return ownMs;
@@ -68,16 +61,8 @@ export class ReturningAgents {
   }
 
   /** Returns undefined if the agent is not silent. */
-  #silentSinceMs({ heardMs }: HeardAgent): number | undefined {
+  #silentSinceMs(heardMs: number): number | undefined {
     const sinceMs = Math.max(heardMs, this.#electedMs);
     return this.#clock.nowMs() - sinceMs < AGENT_SILENT_MS ? undefined : sinceMs;
-  }
-
-  #forget(beforeMs: number): void {
-    while (this.#returns[0]!.returnedMs < beforeMs) this.#returns.shift();
-    for (const [id, returnedMs] of this.#returnedMs) {
-      if (returnedMs >= beforeMs) break;
-      this.#returnedMs.delete(id);
-    }
   }
 }

@@ -7,7 +7,8 @@ import type { StatusChange } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";
-import { Instances } from "./instances.ts";
+import { Instances } from "../../features/health/instances.ts";
+import { Term } from "../term.ts";
 import { StatusPublisher, WRITE_INSTANCES } from "./status-publisher.ts";
 
 const DAMPING_MS = 5_000;
@@ -38,10 +39,11 @@ class Bench {
 
   /** A new leader with its own pending decisions and the same state. */
   publish(instances = this.instances): StatusPublisher {
+    const term = new Term(this.clock);
     const publisher = new StatusPublisher(
+      term,
       {
         gateway: { writeAsLeader: (command) => this.#write(command) },
-        clock: this.clock,
         scheduler: new TurnScheduler(this.clock),
         logger: this.lines.logger,
         instances,
@@ -52,7 +54,7 @@ class Bench {
       },
       DAMPING_MS,
     );
-    stop = () => publisher.stop();
+    stop = () => term.end();
     return publisher;
   }
 
@@ -209,7 +211,7 @@ describe("StatusPublisher", () => {
     const bench = new Bench(["a"]);
     bench.find("a", 1);
     await bench.pass(1_000);
-    bench.publisher.stop();
+    stop();
     bench.clock.jumpWall(byMs);
     bench.publisher = bench.publish();
     bench.find("a", 0);
@@ -223,7 +225,7 @@ describe("StatusPublisher", () => {
     const bench = new Bench(["a"]);
     bench.find("a", 1);
     await bench.pass(2_000);
-    bench.publisher.stop();
+    stop();
     for (const [jumpMs, heldMs] of [
       [0, DAMPING_MS - 2_000],
       [-3_600_000, DAMPING_MS],
@@ -275,7 +277,7 @@ describe("StatusPublisher", () => {
   it("a stopped publisher writes nothing and has no timer", async () => {
     const bench = new Bench(["a"]);
     bench.find("a", 1);
-    bench.publisher.stop();
+    stop();
     bench.find("a", 0);
     await bench.pass(1_000);
     expect([bench.writes, bench.clock.pending]).toEqual([[], 0]);
@@ -337,7 +339,7 @@ describe("StatusPublisher during an hour of random flapping, failed writes, lead
         });
         if (rng.next() < 0.002) bench.clock.jumpWall((rng.next() - 0.5) * 100_000);
         if (rng.next() < 0.005) {
-          bench.publisher.stop();
+          stop();
           bench.publisher = bench.publish();
           for (const id of ids) bench.publisher.schedule(instanceKey({ service: "web", id }));
         }

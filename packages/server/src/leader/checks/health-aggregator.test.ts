@@ -5,8 +5,9 @@ import type { Health, StatusChange } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";
+import { Instances } from "../../features/health/instances.ts";
+import { Term } from "../term.ts";
 import { HealthAggregator } from "./health-aggregator.ts";
-import { Instances } from "./instances.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
 let stop = (): void => {};
@@ -32,7 +33,9 @@ class Bench {
   }
 
   lead(): HealthAggregator {
+    const term = new Term(this.clock);
     const aggregator = new HealthAggregator(
+      term,
       {
         self: "A",
         state: { machines: () => [], services: () => [this.service], service: () => this.service },
@@ -42,7 +45,7 @@ class Bench {
           logClock: { nowMs: () => this.clock.nowMs(), untilLoggingMs: () => Number.POSITIVE_INFINITY },
         },
         waitsForLogTime: () => false,
-        clock: this.clock,
+        presence: { heardMs: () => undefined },
         scheduler: new TurnScheduler(this.clock),
         logger: this.lines.logger,
         instances: this.instances,
@@ -52,7 +55,7 @@ class Bench {
       },
       { dampingMs: 5_000 },
     );
-    stop = () => aggregator.stop();
+    stop = () => term.end();
     return aggregator;
   }
 
@@ -152,7 +155,7 @@ describe("HealthAggregator with three observers", () => {
   it("a new leader publishes nothing before a majority has reported", async () => {
     const bench = new Bench();
     bench.aggregator.record("B", [bench.vote("1", 0)]);
-    bench.aggregator.stop();
+    stop();
     bench.aggregator = bench.lead();
     bench.checkHere("1", 0);
     await bench.pass(10_000);
@@ -220,7 +223,7 @@ describe("HealthAggregator with three observers", () => {
     const bench = new Bench();
     bench.checkHere("1", 0);
     bench.aggregator.record("B", [bench.vote("1", 0)]);
-    bench.aggregator.stop();
+    stop();
     await bench.pass(1_000);
     expect([bench.writes, bench.clock.pending]).toEqual([[], 0]);
   });
@@ -315,7 +318,7 @@ it("a warning needs a majority of observers with a warning or a failure", async 
 it("an agent is asked for all its results until it has sent them, also if a change came first, and again after a silence", async () => {
   const bench = new Bench();
   const { aggregator } = bench;
-  const isAsked = (): boolean => aggregator.heard(["B"]).length > 0;
+  const isAsked = (): boolean => aggregator.incomplete(["B"]).length > 0;
   aggregator.recordOfAgent({ agent: "B", votes: [bench.vote("1", 1)], isAll: false });
   expect(isAsked()).toBe(true);
   aggregator.recordOfAgent({ agent: "B", votes: [bench.vote("1", 1), bench.vote("2", 1)], isAll: true });

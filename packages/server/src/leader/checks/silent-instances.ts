@@ -1,14 +1,15 @@
 import { instanceKey } from "@dister/model/services";
 import type { CoreStatus } from "@dister/raft/internal";
 import { LAST_RESORT_END_VERSION } from "@dister/store/internal";
-import type { Clock, Logger, NodeId, ServiceInstance, StateReader, Timer } from "@dister/types";
-import { type LastResortEnd, type MachineChange, type ServiceChange, stateVersionOf } from "@dister/types/internal";
+import type { Logger, NodeId, ServiceInstance, StateReader } from "@dister/types";
+import { type LastResortEnd, type ServiceChange, stateVersionOf } from "@dister/types/internal";
+import type { Checker } from "../../features/health/checker.ts";
+import type { Instances, KnownInstance } from "../../features/health/instances.ts";
+import { PacedQueue } from "../../features/health/paced-queue.ts";
+import type { ReachablePorts } from "../../features/health/reachable-ports.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
-import type { Checker } from "./checker.ts";
-import { type Expiry, HeardNodes } from "./heard-nodes.ts";
-import type { Instances, KnownInstance } from "./instances.ts";
-import { PacedQueue } from "./ports/paced-queue.ts";
-import type { ReachablePorts } from "./ports/reachable-ports.ts";
+import type { Expiry, Presence } from "../presence.ts";
+import type { Term } from "../term.ts";
 import { WRITE_INSTANCES } from "./status-publisher.ts";
 
 const ROUND_MS = 500;
@@ -25,8 +26,7 @@ interface SilentInstancesParts {
   readonly instances: Pick<Instances, "get" | "keys">;
   readonly reachable: Pick<ReachablePorts, "has">;
   readonly checker: Pick<Checker, "connect">;
-  /** Stands still while this process is paused. */
-  readonly clock: Pick<Clock, "nowMs" | "setTimer">;
+  readonly presence: Pick<Presence, "memberHeard" | "wasHeardThroughout">;
   readonly logger: Logger;
 }
 
@@ -43,52 +43,34 @@ interface Silence {
  * itself: the node on its machine was heard for the whole TTL that its program has missed, or its port refuses a connection.
  */
 export class SilentInstances {
+  readonly #term: Term;
   readonly #parts: SilentInstancesParts;
-  readonly #nodes = new HeardNodes();
   /** This map and the next contain instances by their keys. */
   readonly #silences = new Map<string, Silence>();
   /** The state no longer has a lease when the event about its instances arrives. */
   readonly #leaseTtlsMs = new Map<string, number>();
   readonly #queue: PacedQueue;
-  #timer: Timer;
-  #isStopped = false;
 
-  constructor(parts: SilentInstancesParts) {
+  constructor(term: Term, parts: SilentInstancesParts) {
+    this.#term = term;
     this.#parts = parts;
-    this.#queue = new PacedQueue(parts.clock, CONNECTIONS_PER_SECOND, (key) => this.#connect(key));
+    this.#queue = new PacedQueue(term.unpausedClock, CONNECTIONS_PER_SECOND, (key) => this.#connect(key));
     for (const key of parts.instances.keys()) this.#track(key, null);
-    this.#timer = parts.clock.setTimer(0, () => void this.#round());
-  }
-
-  /** Takes the agents that have sent a heartbeat to any member. */
-  heard(agents: readonly string[]): void {
-    const nowMs = this.#parts.clock.nowMs();
-    for (const agent of agents) this.#nodes.heard(agent, nowMs);
-  }
-
-  machineChanged({ machine, previous }: MachineChange): void {
-    const isSameRun = machine?.lease === previous?.lease && machine?.stopped === previous?.stopped;
-    if (previous?.agent !== undefined && (machine === null || !isSameRun)) this.#nodes.interrupted(previous.agent);
+    term.unpausedClock.setTimer(0, () => void this.#round());
   }
 
   serviceChanged({ name, instances }: ServiceChange): void {
     for (const { id, previous } of instances) this.#track(instanceKey({ service: name, id }), previous);
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#queue.clear();
-    this.#timer.cancel();
-  }
-
   #track(key: string, previous: ServiceInstance | null): void {
-    const { instances, state, clock } = this.#parts;
+    const { instances, state } = this.#parts;
     const instance = instances.get(key)?.instance;
     // A program that registers again may be another one, so nothing that was found before counts against it.
     const isNew = previous?.health !== "silent" || previous.definedIndex !== instance?.definedIndex;
     if (instance?.health !== "silent") this.#silences.delete(key);
     else if (isNew || !this.#silences.has(key)) {
-      const sinceMs = clock.nowMs();
+      const sinceMs = this.#term.unpausedClock.nowMs();
       const ttlMs = previous === null ? undefined : this.#missedTtlMs(key, instance, previous);
       const expiry = ttlMs === undefined ? undefined : { atMs: sinceMs, ttlMs };
       this.#silences.set(key, { sinceMs, expiry, connectsAtMs: sinceMs, isRefused: false });
@@ -109,23 +91,23 @@ export class SilentInstances {
   }
 
   async #round(): Promise<void> {
-    const { self, raft, clock } = this.#parts;
+    const { self, raft, presence } = this.#parts;
     const { membership, progress } = raft.status();
-    const nowMs = clock.nowMs();
-    this.#nodes.heard(self, nowMs);
-    for (const { id, silentMs } of progress) if (silentMs < ROUND_MS) this.#nodes.heard(id, nowMs - silentMs);
+    const nowMs = this.#term.unpausedClock.nowMs();
+    presence.memberHeard(self, nowMs);
+    for (const { id, silentMs } of progress) if (silentMs < ROUND_MS) presence.memberHeard(id, nowMs - silentMs);
     if (stateVersionOf(membership) >= LAST_RESORT_END_VERSION) {
       for (const [key, { connectsAtMs }] of this.#silences) if (connectsAtMs <= nowMs) this.#queue.add(key);
       await this.#publish();
     }
-    if (!this.#isStopped) this.#timer = clock.setTimer(ROUND_MS, () => void this.#round());
+    this.#term.unpausedClock.setTimer(ROUND_MS, () => void this.#round());
   }
 
   #connect(key: string): boolean {
-    const { instances, reachable, checker, clock } = this.#parts;
+    const { instances, reachable, checker } = this.#parts;
     const silence = this.#silences.get(key);
     if (silence === undefined) return false;
-    const nowMs = clock.nowMs();
+    const nowMs = this.#term.unpausedClock.nowMs();
     silence.connectsAtMs = nowMs + Math.max(PAUSE_MS_MIN, (nowMs - silence.sinceMs) / PAUSES_PER_SILENCE);
     if (!reachable.has(key)) return false;
     void checker.connect(instances.get(key)!.instance).then(({ failure }) => {
@@ -138,14 +120,14 @@ export class SilentInstances {
     const { instances, gateway, logger } = this.#parts;
     const ends = [...this.#silences].flatMap(([key, silence]) => this.#endOf(instances.get(key)!, silence) ?? []);
     try {
-      for (let at = 0; at < ends.length && !this.#isStopped; at += WRITE_INSTANCES) {
+      for (let at = 0; at < ends.length && !this.#term.isOver; at += WRITE_INSTANCES) {
         const part = ends.slice(at, at + WRITE_INSTANCES);
         await gateway.writeAsLeader({ type: "lastResortEnd", instances: part.map(({ end }) => end) });
         for (const { end, reason } of part)
           logger.info("last resort ended", { service: end.service, instance: end.id, reason });
       }
     } catch (error) {
-      if (!this.#isStopped) logger.warn("cannot end last resorts or remove instances, retrying", { error });
+      if (!this.#term.isOver) logger.warn("cannot end last resorts or remove instances, retrying", { error });
     }
   }
 
@@ -156,7 +138,8 @@ export class SilentInstances {
 
   #endOf({ service, instance }: KnownInstance, { expiry, isRefused }: Silence) {
     const node = instance.agent ?? instance.member ?? this.#memberAt(instance.local);
-    const isOwnSilence = node !== undefined && expiry !== undefined && this.#nodes.wasHeardThroughout(node, expiry);
+    const isOwnSilence =
+      node !== undefined && expiry !== undefined && this.#parts.presence.wasHeardThroughout(node, expiry);
     if (!isOwnSilence && !isRefused) return undefined;
     const end: LastResortEnd = { service, id: instance.id, untilMs: instance.lastResortUntilMs! };
     return { end, reason: isOwnSilence ? "its node was heard while it was silent" : "its port refuses connections" };

@@ -3,10 +3,11 @@ import { ManualClock } from "@dister/testing";
 import { type Command, DisterError, type Lease, NO_LOGGER } from "@dister/types";
 import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { expect, it } from "vitest";
-import { peersOver } from "../../../test/peers-over.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
+import { Term } from "./term.ts";
 
 const LEASE: Lease = { id: 70_001, ttlMs: 1_000, endsAtMs: 1_000 };
+const NO_AGENTS = { listen: () => {}, heardMs: () => undefined, returnedMs: () => undefined };
 
 it("a lease whose end has an unknown outcome is not renewed, and its end is written again (C4)", async () => {
   const clock = new ManualClock();
@@ -16,7 +17,7 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
     term: 1,
     membership: NO_MEMBERSHIP,
   };
-  const keeper = new LeaseKeeper({
+  const keeper = new LeaseKeeper(new Term(clock), {
     raft: { status: () => status },
     state: {
       lease: () => LEASE,
@@ -38,16 +39,14 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
         throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME");
       },
     },
-    peers: peersOver({}),
-    clock,
+    presence: NO_AGENTS,
     logger: NO_LOGGER,
   });
-  keeper.start();
   await clock.pass(500, 10);
   expect(written).toEqual([]);
   await clock.pass(550, 10);
   expect(written).toEqual([{ type: "leaseEnd", leases: [LEASE.id], isExpiry: true }]);
-  await expect(keeper.renewAsLeader([LEASE.id])).rejects.toThrow("no lease 70001");
+  await expect(keeper.renew([LEASE.id])).rejects.toThrow("no lease 70001");
   await clock.pass(100, 10);
   expect(written).toHaveLength(2);
 });
@@ -57,7 +56,7 @@ async function endsOf(all: readonly Lease[], withinMs: number): Promise<(readonl
   const clock = new ManualClock();
   const leases = new Map(all.map((lease) => [lease.id, lease]));
   const ended: (readonly number[])[] = [];
-  const keeper = new LeaseKeeper({
+  void new LeaseKeeper(new Term(clock), {
     raft: { status: () => ({ role: "leader", term: 1, membership: NO_MEMBERSHIP }) },
     state: {
       lease: (id) => leases.get(id),
@@ -79,11 +78,9 @@ async function endsOf(all: readonly Lease[], withinMs: number): Promise<(readonl
         return new Promise(() => {});
       },
     },
-    peers: peersOver({}),
-    clock,
+    presence: NO_AGENTS,
     logger: NO_LOGGER,
   });
-  keeper.start();
   await clock.pass(withinMs, 10);
   return ended;
 }

@@ -136,6 +136,12 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
+  servicesNamed(lowerName: string): Service[] {
+    checkString("lowerName", lowerName, 0);
+    return this.state.services.named(lowerName).map(({ whole }) => whole);
+  }
+
+  /** @internal */
   instance(name: InstanceName): ServiceInstance | undefined {
     checkObject("name", name);
     checkString("name.service", name.service, 0);

@@ -260,3 +260,15 @@ describe("history", () => {
     stop();
   });
 });
+
+check("services are found by their names in lower case, also after a snapshot", async (store, make, create) => {
+  const services = ["web", "Web", "WEB", "db"].map((name) => ({ name, instances: [] }));
+  await store.apply([make.command({ type: "serviceSet", services })]);
+  await store.apply([make.command({ type: "serviceDelete", names: ["Web", "db"] })]);
+  const copy = await create();
+  await transfer(store, copy);
+  for (const one of [store, copy]) {
+    const found = ["web", "WEB", "db"].map((name) => one.servicesNamed(name).map((service) => service.name));
+    expect(found).toEqual([["WEB", "web"], [], []]);
+  }
+});

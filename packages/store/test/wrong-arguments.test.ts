@@ -72,6 +72,7 @@ const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   machine: ["vm"],
   machineOfAgent: ["vm"],
   instancesOfAgent: ["vm"],
+  servicesNamed: ["web"],
   lease: [1],
   leaseKeyCount: [1],
   agentOfLease: [1],

@@ -68,6 +68,8 @@ export class Services {
   readonly #records = new SortedMap<ServiceRecord>();
   readonly #instances = new RowMap<string, StoredInstance>();
   readonly #byName = new Map<string, StoredService>();
+  /** The names of the services, by their spelling in lower case. */
+  readonly #spellings = new Attachments<string>();
   readonly #ofLease: Attachments;
   readonly #ofAgent = new Attachments<string>();
   readonly #atNode = new Attachments<string>();
@@ -88,6 +90,12 @@ export class Services {
 
   get(name: string): StoredService | undefined {
     return this.#byName.get(name);
+  }
+
+  /** Returns the services that have this name in lower case, sorted by name. */
+  named(lowerName: string): StoredService[] {
+    const names = this.#spellings.of(lowerName).sort(compareText);
+    return names.map((name) => this.get(name)!);
   }
 
   instance({ service, id }: InstanceName): ServiceInstance | undefined {
@@ -143,6 +151,7 @@ export class Services {
     service.record = record;
     this.#byName.set(name, service);
     this.#records.set(record);
+    if (old === undefined) this.#spellings.add(name.toLowerCase(), name);
     return service;
   }
 
@@ -150,6 +159,7 @@ export class Services {
   deleteRecord(name: string): void {
     countService(this.#ledger, this.#records.get(name)!, -1);
     for (const byName of [this.#byName, this.#records]) byName.delete(name);
+    this.#spellings.delete(name.toLowerCase(), name);
   }
 
   /** Adds or replaces an instance. Its service must already exist. */

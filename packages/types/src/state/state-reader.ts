@@ -157,6 +157,11 @@ export interface StateReader {
    */
   service(name: string): Service | undefined;
   /**
+   * Returns the services whose names in lower case equal `lowerName`, sorted by name. It does not read the others.
+   * @internal
+   */
+  servicesNamed(lowerName: string): Service[];
+  /**
    * Returns one instance, in constant time.
    * @internal
    */

@@ -208,8 +208,7 @@ export class MemberWatches {
       }
       case "named": {
         const machine = state.machine(target.name);
-        const services = state.services().filter(({ name }) => name.toLowerCase() === target.name);
-        const events = services.flatMap((service) => serviceEvents(service, logId, query));
+        const events = state.servicesNamed(target.name).flatMap((service) => serviceEvents(service, logId, query));
         return machine === undefined
           ? events
           : [watchEventOf({ type: "machine", logId, machine, previous: null }), ...events];

@@ -1,5 +1,5 @@
 import { instanceKey, isAbsent, isInDoubt, passesOwnChecks } from "@dister/model/services";
-import type { LeaseId, Logger, ServiceInstance, StateReader } from "@dister/types";
+import type { LeaseId, Logger, ServiceInstance, StateReader, Timer } from "@dister/types";
 import type { PortChange, PortFailure, ServiceChange } from "@dister/types/internal";
 import type { Checker } from "../../features/health/checker.ts";
 import type { Instances, KnownInstance } from "../../features/health/instances.ts";

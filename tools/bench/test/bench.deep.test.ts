@@ -1,6 +1,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { ROOT } from "@dister/build";
 import { expect, test } from "vitest";
 
 async function bench(name: string, options: readonly string[], env = process.env): Promise<string> {
@@ -37,17 +38,36 @@ test("a small fleet prints its costs and times, and loses no instance", async ()
   expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
 });
 
-test("a few machines print what they cost their servers, and a row for a bad day", async () => {
-  const options = ["--machines=10", "--seconds=0.5", "--days=vanish"];
-  // Other tests can starve the stand-ins, so the promises of the day may be broken, which sets the exit code.
-  const stdout = await bench("machines/main", options).catch((failed: { stdout: string; stderr: string }) => {
-    return failed.stdout + failed.stderr;
-  });
+/** Other tests can starve the stand-ins, so the promises of a day may be broken, which sets the exit code. */
+function machines(...options: string[]): Promise<string> {
+  return bench("machines/main", ["--machines=10", "--seconds=0.5", ...options]).catch(
+    (failed: { stdout: string; stderr: string }) => failed.stdout + failed.stderr,
+  );
+}
+
+test("a few machines with the real work print what they cost their servers, and a row for a bad day", async () => {
+  const stdout = await machines("--days=vanish");
   expect(stdout).toMatch(/^ {2}an idle agent: [\d.]+ % of a core, \d+ MiB$/m);
+  expect(stdout).toMatch(/^ {2}a machine costs a server -?\d+ KiB, from 0 to 10 machines$/m);
   expect(stdout).toMatch(/^ {2}a change for all machines: \d+ ms, at most \d+ ms; /m);
+  expect(stdout).toMatch(/^ {2}machines replaced: 1\n {2}since the fleet grew: \d+ failed answers, \d+ lost locks/m);
   expect(stdout).toMatch(/^10( +[\d.]+){6}$/m);
-  expect(stdout).toMatch(/^vanish( +[\d.]+){7} +\w+\nvanish: the machines are away after /m);
+  expect(stdout).toMatch(/^vanish( +[\d.]+){10} +\w+\nvanish: the machines are away after /m);
 });
+
+test("a few machines with the light work print the ratios to another checkout", async () => {
+  const stdout = await machines("--work=light", "--days=none", `--against=${ROOT}`);
+  expect(stdout).toMatch(/^ {2}at rest: \S+ \([\d.]+ to [\d.]+ % of a core\) in total/m);
+  expect(stdout).toMatch(/^ {2}a change for all machines: \S+ \(-?[\d.]+ to -?[\d.]+ ms\)$/m);
+});
+
+test.skipIf(spawnSync("unshare", ["--map-root-user", "--net", "ip", "link"]).status !== 0)(
+  "a few machines are served beside a paused follower, and beside a leader that they cannot reach",
+  async () => {
+    const stdout = await machines("--days=paused-follower,cut-leader");
+    expect(stdout.match(/^(?:paused-follower|cut-leader)( +[\d.]+){10} +\w+$/gm), stdout).toHaveLength(2);
+  },
+);
 
 test.skipIf(spawnSync("nginx", ["-v"]).status !== 0)(
   "with real processes behind nginx, a release that fails every request is rolled back, and a good release is stored",

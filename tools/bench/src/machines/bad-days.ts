@@ -5,8 +5,11 @@ import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { lossesOf, takeCensus } from "./census.ts";
 import { type Cluster, untilInUse } from "./cluster.ts";
 import type { Host } from "./host.ts";
+import type { Failure } from "./machine.ts";
+import { cutOff } from "./network.ts";
 import { SERVERS } from "./servers.ts";
 import { poll } from "./waits.ts";
+import type { Stand } from "./writer.ts";
 
 const SERVED_MS = 60_000;
 const COLD_BOOT_MS = 300_000;
@@ -15,9 +18,14 @@ const PATIENCE = 2;
 /** After this time, every lease that an event has cost has ended. A new leader gives each lease its full time again. */
 const SETTLE_MS = CONFIG_DEFAULTS.Agent.leaseMs + 5_000;
 const SAMPLE_MS = 1_000;
+/** All machines together write this often through each API, unless that would need shorter pauses on a machine than the minimum. */
+const WRITES_PER_SECOND = 10;
+const WRITE_PAUSE_MS_MIN = 500;
 
 interface Scene extends Cluster {
   readonly leader: number;
+  /** The follower with more client nodes. */
+  readonly follower: number;
   readonly outageMs: number;
 }
 
@@ -33,16 +41,43 @@ interface Day {
   /** The elections that the event itself needs. */
   readonly elections: number;
   readonly promisedMs: number;
+  /** No write through a client node may stand for this long. */
+  readonly standMsMax?: number;
+  readonly cuts?: true;
   /** Causes the event, and waits for at most `limitMs` until the machines are served. It leaves the cluster complete. */
   run(scene: Scene, limitMs: number): Promise<Outcome>;
 }
 
+/** The days that keep all servers running come first, because a server that has restarted may have no client nodes. */
 export const DAYS = {
+  "paused-follower": {
+    elections: 0,
+    promisedMs: SERVED_MS,
+    standMsMax: 1_000,
+    run: (scene, limitMs) => serverPauses(scene, scene.follower, limitMs),
+  },
+  "cut-leader": {
+    elections: 0,
+    promisedMs: SERVED_MS,
+    cuts: true,
+    run: (scene, limitMs) => serverIsCutOff(scene, scene.leader, limitMs),
+  },
+  "cut-follower": {
+    elections: 0,
+    promisedMs: SERVED_MS,
+    cuts: true,
+    run: (scene, limitMs) => serverIsCutOff(scene, scene.follower, limitMs),
+  },
+  "paused-leader": {
+    elections: 1,
+    promisedMs: SERVED_MS,
+    run: (scene, limitMs) => serverPauses(scene, scene.leader, limitMs),
+  },
   leader: { elections: 1, promisedMs: SERVED_MS, run: (scene, limitMs) => serverDies(scene, scene.leader, limitMs) },
   follower: {
     elections: 0,
     promisedMs: SERVED_MS,
-    run: (scene, limitMs) => serverDies(scene, (scene.leader + 1) % SERVERS.length, limitMs),
+    run: (scene, limitMs) => serverDies(scene, scene.follower, limitMs),
   },
   outage: { elections: 1, promisedMs: SERVED_MS, run: outage },
   boot: { elections: 0, promisedMs: COLD_BOOT_MS, run: coldBoot },
@@ -55,11 +90,14 @@ export type DayName = keyof typeof DAYS;
 export interface DayResult {
   readonly name: DayName;
   readonly instancesLost: number;
+  readonly locksLost: number;
   readonly sessionsEnded: number;
   /** The terms beyond those that the event needs. */
   readonly elections: number;
-  /** The regular questions of live machines that got no address. */
+  /** The regular questions of live machines that got no address. While the leader stays, a failed blocking query counts too. */
   readonly failedAnswers: number;
+  /** The longest time that a write through a client node has stood, for each API. */
+  readonly standsMs: Readonly<Record<Stand["api"], number>>;
   /** Undefined if the day did not come to its end. The cluster is then of no further use. */
   readonly servedMs: number | undefined;
   readonly serverMib: number;
@@ -68,38 +106,102 @@ export interface DayResult {
   readonly isKept: boolean;
 }
 
+export function cutsNetwork(name: DayName): boolean {
+  return "cuts" in DAYS[name];
+}
+
+/** On each day, some machines die just before the event, and their successors join after it. */
 export async function runDay(cluster: Cluster, name: DayName, outageMs: number): Promise<DayResult> {
   const { servers, fleet, processes } = cluster;
   const day: Day = DAYS[name];
-  const takeFailures = (hosts: readonly Host[] = []) =>
-    fleet.onHosts(async (host) => {
-      const failures = await host.call("takeFailures");
-      return hosts.includes(host) ? [] : failures;
-    });
-  const before = await untilInUse(servers, fleet.size);
+  const before = await untilInUse(cluster);
   const { server: leader, term } = await servers.leader();
-  await takeFailures();
+  const scene = { ...cluster, leader, follower: await busierFollower(cluster, leader), outageMs };
+  await takeFailures(cluster);
+  await fleet.loseMachines();
+  const living = [...fleet.hosts];
   using peaks = samplePeaks(cluster);
-  const outcome: Partial<Outcome> = await processes.profile(`${fleet.size}-${name}`, () =>
-    day
-      .run({ ...cluster, leader, outageMs }, PATIENCE * day.promisedMs)
-      .catch(({ message }: Error) => ({ note: message })),
+  const { result: outcome, standsMs } = await whileWriting<Partial<Outcome>>(cluster, () =>
+    processes.profile(`${fleet.size}-${name}`, () =>
+      day.run(scene, PATIENCE * day.promisedMs).catch(({ message }: Error) => ({ note: message })),
+    ),
   );
   const { servedMs, killed = [], note } = outcome;
-  await delay(SETTLE_MS);
+  await Promise.all([delay(SETTLE_MS), servedMs !== undefined && fleet.replaceMachines()]);
 
-  const dead = namesOf(killed);
-  const losses = lossesOf(before, await takeCensus(servers), (machine) => !dead.has(machine));
-  const failures = await takeFailures(killed);
+  const alive = namesOf(living.filter((host) => !killed.includes(host)));
+  const losses = lossesOf(before, await takeCensus(servers), (machine) => alive.has(machine));
+  // Without a leader, a blocking query may fail, and the holder of a lock cannot know that the cluster keeps it.
+  const failures = (await takeFailures(cluster, killed)).filter(
+    ({ kind }) => kind === "question" || day.elections === 0,
+  );
+  const { lapses = [], answers = [] } = Object.groupBy(failures, ({ kind }) =>
+    kind === "lock" ? "lapses" : "answers",
+  );
   const faults = {
     instancesLost: losses.instances,
+    locksLost: new Set([...losses.locks, ...lapses.map(({ text }) => text)]).size,
     sessionsEnded: losses.sessions,
     elections: Math.max(0, (await servers.leader()).term - term - day.elections),
-    failedAnswers: failures.length,
+    failedAnswers: answers.length,
   };
-  const isKept = servedMs !== undefined && servedMs <= day.promisedMs && !Object.values(faults).some(Boolean);
-  const notes = [note, failures[0]].filter((text) => text !== undefined);
-  return { name, ...faults, servedMs, serverMib: peaks.serverMib, hostsPercent: peaks.hostsPercent, notes, isKept };
+  const isInTime =
+    (servedMs ?? Infinity) <= day.promisedMs && Math.max(...Object.values(standsMs)) < (day.standMsMax ?? Infinity);
+  const isKept = isInTime && !Object.values(faults).some(Boolean);
+  const notes = [note, answers[0]?.text].filter((text) => text !== undefined);
+  const { serverMib, hostsPercent } = peaks;
+  return { name, ...faults, standsMs, servedMs, serverMib, hostsPercent, notes, isKept };
+}
+
+/** Returns the failures since the last call, without those of the ignored hosts. */
+export function takeFailures({ fleet }: Cluster, ignored: readonly Host[] = []): Promise<Failure[]> {
+  return fleet.onHosts(async (host) => {
+    const failures = await host.call("takeFailures");
+    return ignored.includes(host) ? [] : failures;
+  });
+}
+
+async function busierFollower({ servers }: Cluster, leader: number): Promise<number> {
+  const [first, second] = SERVERS.filter((server) => server !== leader) as [number, number];
+  return (await servers.clientCount(first)) >= (await servers.clientCount(second)) ? first : second;
+}
+
+async function whileWriting<T>({ fleet }: Cluster, run: () => Promise<T>) {
+  const writerCount = fleet.plans.filter(({ hasSession }) => hasSession).length;
+  const pauseMs = Math.max(WRITE_PAUSE_MS_MIN, (1_000 * writerCount) / WRITES_PER_SECOND);
+  await fleet.onHosts((host) => host.call("startWrites", pauseMs));
+  const result = await run();
+  const stands = await fleet.onHosts((host) => host.call("stopWrites"));
+  const longestMs = (api: Stand["api"]): number => Math.max(0, ...stands.map((one) => (one.api === api ? one.ms : 0)));
+  return { result, standsMs: { dister: longestMs("dister"), consul: longestMs("consul") } };
+}
+
+function serverPauses(scene: Scene, server: number, limitMs: number): Promise<Outcome> {
+  return serverFallsSilent(scene, { server, limitMs }, () => scene.servers.processes[server]!.pause());
+}
+
+function serverIsCutOff(scene: Scene, server: number, limitMs: number): Promise<Outcome> {
+  const { servers, site } = scene;
+  return serverFallsSilent(scene, { server, limitMs }, () => cutOff(servers.addressOf(server), site.network));
+}
+
+/** The silence lasts longer than a lease, and until all machines are served without the server. They must be served after it, too. */
+async function serverFallsSilent(
+  { servers, fleet }: Scene,
+  { server, limitMs }: { server: number; limitMs: number },
+  silence: () => Disposable,
+): Promise<Outcome> {
+  const note = `${await servers.clientCount(server)} client nodes followed that server`;
+  const startMs = Date.now();
+  const servedInSilence = async (): Promise<number> => {
+    using _silence = silence();
+    const [atMs] = await Promise.all([fleet.served(limitMs), delay(SETTLE_MS)]);
+    return atMs;
+  };
+  const servedMs = (await servedInSilence()) - startMs;
+  await servers.ready(server);
+  await fleet.served(limitMs);
+  return { servedMs, note };
 }
 
 /** The server stays away until the leases that its death could cost have ended. */
@@ -132,9 +234,9 @@ async function coldBoot(scene: Scene, limitMs: number): Promise<Outcome> {
 /** The hosts are paused, so their connections stay open and silent. */
 async function vanish(scene: Scene, limitMs: number): Promise<Outcome> {
   const { servers, fleet } = scene;
-  const killed = fleet.hosts.filter(({ options }) => options.vanishes);
+  const killed = fleet.hosts.filter(({ options }) => options.fate === "vanishes");
   const startMs = Date.now();
-  for (const { process } of killed) process.child.kill("SIGSTOP");
+  for (const { process } of killed) process.pause();
   await untilAway(scene, killed, limitMs);
   const awaySeconds = ((Date.now() - startMs) / 1_000).toFixed(1);
   const servedFromMs = Date.now();
@@ -170,13 +272,14 @@ async function untilAway({ servers, fleet }: Scene, hosts: readonly Host[], limi
 }
 
 /** Boots the machines of these hosts at once. Returns the time until all are served, and their instances are in use. */
-async function reboot({ servers, fleet }: Scene, hosts: readonly Host[], limitMs: number): Promise<number> {
+async function reboot(scene: Scene, hosts: readonly Host[], limitMs: number): Promise<number> {
+  const { fleet } = scene;
   await Promise.all(hosts.map((host) => host.start()));
   const startMs = Date.now();
   const leftMs = (): number => startMs + limitMs - Date.now();
   await fleet.onHosts((host) => host.call("boot", hosts.includes(host) ? host.plans : [], false), limitMs);
   await fleet.served(leftMs());
-  await untilInUse(servers, fleet.size, leftMs());
+  await untilInUse(scene, leftMs());
   return Date.now() - startMs;
 }
 

@@ -8,9 +8,10 @@ import { COMMON_SERVICE, nameOf } from "./plan.ts";
 
 const DRAIN_WAIT_MS = 30_000;
 const DRAINS = 3;
+const MEMORY_SAMPLES = 20;
 
 export interface Rest {
-  /** The leader comes first. The CPU time is in percent of a core. */
+  /** The leader comes first. The CPU time is in percent of a core, and the memory is the mean of the measurement. */
   readonly servers: readonly { readonly percent: number; readonly mib: number }[];
   readonly totalPercent: number;
   readonly hostsPercent: number;
@@ -22,6 +23,10 @@ export interface Spread {
   readonly worstMs: number;
 }
 
+export interface ChangeCost extends Spread {
+  readonly cpuMs: number;
+}
+
 export async function measureRest({ servers, fleet }: Cluster, seconds: number): Promise<Rest> {
   const { server: leader } = await servers.leader();
   const processes = [servers.processes[leader]!, ...servers.processes.toSpliced(leader, 1)];
@@ -29,11 +34,15 @@ export async function measureRest({ servers, fleet }: Cluster, seconds: number):
   const read = () => [fleet.cpuMs, idlePid ? cpuUsOf(idlePid) / 1_000 : 0, ...processes.map(({ cpuMs }) => cpuMs)];
   const before = read();
   const startMs = performance.now();
-  await delay(seconds * 1_000);
+  const mibs = processes.map(() => 0);
+  for (let sample = 0; sample < MEMORY_SAMPLES; sample++) {
+    await delay((seconds * 1_000) / MEMORY_SAMPLES);
+    for (const [at, { rssMib }] of processes.entries()) mibs[at]! += rssMib / MEMORY_SAMPLES;
+  }
   const elapsedMs = performance.now() - startMs;
   const [hostsPercent, idlePercent, ...percents] = read().map((ms, at) => (100 * (ms - before[at]!)) / elapsedMs);
   return {
-    servers: processes.map(({ rssMib: mib }, at) => ({ percent: percents[at]!, mib })),
+    servers: mibs.map((mib, at) => ({ percent: percents[at]!, mib })),
     totalPercent: percents.reduce((sum, percent) => sum + percent),
     hostsPercent: hostsPercent!,
     idle: idlePid === undefined ? undefined : { percent: idlePercent!, mib: memoryMibOf(idlePid, "VmRSS") },
@@ -47,7 +56,7 @@ export async function measureRest({ servers, fleet }: Cluster, seconds: number):
 export async function measureChanges(
   { servers, fleet }: Cluster,
   { service, count, seconds, rest }: { service: string; count: number; seconds: number; rest: Rest },
-): Promise<Spread & { cpuMs: number }> {
+): Promise<ChangeCost> {
   const usedMs = (): number => servers.processes.reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   const beforeMs = usedMs();
   const startMs = Date.now();
@@ -91,15 +100,19 @@ export async function measureViews({ servers }: Cluster): Promise<string[]> {
   return lines;
 }
 
+/**
+ * The stand-ins with DNS report when the change arrives. Only then are all machines asked, and those that lack the change are asked
+ * until they have it.
+ */
 async function timeChange(fleet: Fleet, service: string): Promise<number> {
   const change = fleet.nextChange(service);
-  await fleet.onHosts((host) => host.call("expect", change).then(() => []));
+  await fleet.onHosts((host) => host.call("expect", change));
   const startMs = Date.now();
   await fleet.write(change);
-  const arrivals = await fleet.onHosts((host) => host.call("arrivals"));
-  const answers = await fleet.onHosts((host) => host.call("answersWith", change));
-  if (answers.includes(false)) throw new Error("a machine has a change in its cache, but does not answer with it");
-  return Math.max(...arrivals) - startMs;
+  const writtenMs = Date.now();
+  const arrivals = await fleet.onHosts((host) => host.call("arrivals", change));
+  const late = await fleet.onHosts((host) => host.call("answered", change));
+  return Math.max(writtenMs, ...arrivals, ...late) - startMs;
 }
 
 async function timed<T>(run: () => Promise<T>): Promise<{ ms: number; result: T }> {

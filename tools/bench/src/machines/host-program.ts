@@ -2,15 +2,17 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { readdirSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import { Server, Socket } from "node:net";
-import { setPriority } from "node:os";
-import { ServicesCopy } from "../../../../packages/server/src/client-node/copies.ts";
+import { getPriority, setPriority } from "node:os";
 import { SlownessMonitor } from "../../../../packages/server/src/metrics/slowness-monitor.ts";
 import { joinMachine } from "./join.ts";
-import { type Change, currentMachine, Machine } from "./machine.ts";
-import { MARKER, type MachinePlan } from "./plan.ts";
+import type { Change } from "./local-node.ts";
+import { currentMachine, type Failure, Machine } from "./machine.ts";
+import { type MachinePlan, PORTS } from "./plan.ts";
 import { startStandIn } from "./stand-in.ts";
 import { startDaemon, startWholeNode } from "./whole-node.ts";
+import type { Stand } from "./writer.ts";
 
 export type NodeKind = keyof typeof STARTS;
 export type HostCommands = typeof commands;
@@ -28,9 +30,8 @@ const STARTS = { "stand-in": startStandIn, whole: startWholeNode, daemon: startD
 process.on("disconnect", () => process.exit());
 const [root, kind] = process.argv.slice(2) as [string, NodeKind];
 const machines: Machine[] = [];
-/** The machines for which the last command is still waiting. */
-let waiting = new Set<Machine>();
-let arrivals: Promise<number[]> = Promise.resolve([]);
+/** The machines for which a command is still waiting. */
+const waiting = new Set<Machine>();
 
 const commands = {
   async join(plan: MachinePlan, joinToken: string): Promise<void> {
@@ -46,23 +47,24 @@ const commands = {
     });
   },
   served: (change: Change): Promise<number[]> => onEach(askersOf(change), (machine) => machine.served(change)),
-  /** Starts to wait for a change. */
-  expect(change: Change): void {
-    arrivals = onEach(askersOf(change), (machine) => machine.arrival(change));
-  },
-  arrivals: (): Promise<number[]> => arrivals,
-  answersWith: (change: Change): Promise<boolean[]> =>
-    onEach(askersOf(change), (machine) => machine.answersWith(change)),
-  /** Returns the reason of each question that has failed since the last call. */
-  takeFailures: (): string[] => machines.flatMap(({ failedQuestions }) => failedQuestions.splice(0)),
+  expect: (change: Change): Promise<unknown[]> => onEach(askersOf(change), (machine) => machine.expect(change)),
+  arrivals: (change: Change): Promise<number[]> => onEach(askersOf(change), (machine) => machine.arrival()),
+  answered: (change: Change): Promise<number[]> => onEach(askersOf(change), (machine) => machine.answered(change)),
+  startWrites: (pauseMs: number): Promise<unknown[]> =>
+    onEach(machines, async (machine) => machine.startWrites(pauseMs)),
+  stopWrites: async (): Promise<Stand[]> => (await onEach(machines, (machine) => machine.stopWrites())).flat(),
+  /** Returns the failures since the last call. */
+  takeFailures: (): Failure[] => machines.flatMap(({ failures }) => failures.splice(0)),
   waiting: (): string[] => Array.from(waiting, ({ plan, lastFailure }) => `${plan.name} (${lastFailure})`),
 };
 
+// A host ends by a signal, so it would never write the cache by itself.
+flushCompileCache();
 // Real machines take no CPU time from their servers. On Linux, each thread has its own priority.
-for (const thread of readdirSync("/proc/self/task")) setPriority(Number(thread), LOWEST_PRIORITY);
+const priority = Math.min(LOWEST_PRIORITY, getPriority() + LOWEST_PRIORITY);
+for (const thread of readdirSync("/proc/self/task")) setPriority(Number(thread), priority);
 connectFromOwnAddresses();
 keepMachinesOfListeners();
-observeCaches();
 // This timer watches only the event loop, which the stand-ins share.
 if (kind === "stand-in") SlownessMonitor.prototype.start = () => {};
 process.on("message", (message: Message) => void answer(message));
@@ -82,10 +84,9 @@ function askersOf({ service }: Change): Machine[] {
 }
 
 function onEach<T>(chosen: readonly Machine[], run: (machine: Machine) => Promise<T>): Promise<T[]> {
-  const left = new Set(chosen);
-  waiting = left;
+  for (const machine of chosen) waiting.add(machine);
   return Promise.all(
-    chosen.map((machine) => currentMachine.run(machine, run, machine).finally(() => left.delete(machine))),
+    chosen.map((machine) => currentMachine.run(machine, run, machine).finally(() => waiting.delete(machine))),
   );
 }
 
@@ -95,7 +96,8 @@ function connectFromOwnAddresses(): void {
     apply(connect, socket, args) {
       // `net.connect` passes its arguments as one array.
       const [options] = args.flat();
-      options.localAddress = currentMachine.getStore()!.plan.address;
+      // The check of a whole node brings a socket that is already bound.
+      if (options.port !== PORTS.program) options.localAddress = currentMachine.getStore()!.plan.address;
       return Reflect.apply(connect, socket, args);
     },
   });
@@ -109,21 +111,4 @@ function keepMachinesOfListeners(): void {
       return Reflect.apply(listen, server, args);
     },
   });
-}
-
-/** Tells a machine when its cache has changed. Polling would take the CPU time that the change needs. */
-function observeCaches(): void {
-  const { prototype } = ServicesCopy;
-  // A watch that starts again loads its copy.
-  for (const method of ["apply", "load"] as const) {
-    prototype[method] = new Proxy(prototype[method], {
-      apply(change, copy, [events]: Parameters<typeof prototype.apply>) {
-        change.call(copy, events);
-        for (const event of events) {
-          if (event.type !== "record" || event.id !== MARKER) continue;
-          currentMachine.getStore()!.received({ service: event.name, address: event.record!.host! });
-        }
-      },
-    });
-  }
 }

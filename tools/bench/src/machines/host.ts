@@ -5,13 +5,15 @@ import type { Process, Processes } from "./processes.ts";
 
 /** A large young generation spares the collector most of its work. */
 const FLAGS = ["--conditions=@dister/source", "--min-semi-space-size=64", "--max-semi-space-size=64"];
+const PROGRAM = join(import.meta.dirname, "host-program.ts");
+const NODE_CODE = new URL("node-code.mjs", import.meta.url).href;
 
 interface HostOptions {
   readonly name: string;
+  /** The checkout whose client nodes run. */
   readonly root: string;
   readonly kind: NodeKind;
-  /** True if its machines are those that vanish on a bad day. */
-  readonly vanishes: boolean;
+  readonly fate: MachinePlan["fate"];
   readonly isProfiled: boolean;
 }
 
@@ -32,9 +34,8 @@ export class Host {
 
   async start(): Promise<void> {
     const { name, root, kind, isProfiled } = this.options;
-    // The checkout that is measured brings its own stand-ins, which match its code.
-    const program = join(root, "tools/bench/src/machines/host-program.ts");
-    this.process = this.#starter.start(name, [...FLAGS, program, root, kind], isProfiled);
+    const preload = `--import=${NODE_CODE}?${encodeURIComponent(root)}`;
+    this.process = this.#starter.start(name, [...FLAGS, preload, PROGRAM, root, kind], isProfiled);
     this.process.child.on("message", ({ id, result, failure }: { id: number; result: unknown; failure?: string }) => {
       if (failure === undefined) this.#calls.get(id)?.resolve(result);
       else this.#calls.get(id)?.reject(new Error(failure));

@@ -1,4 +1,4 @@
-// Joins a machine with the same three calls as `dister join`, and writes the same files, without a process for each machine.
+// Joins a machine with the same calls as `dister join`, and writes the same files, without a process for each machine.
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,10 +13,14 @@ import {
 } from "../../../../packages/certificates/src/index.ts";
 import { type MachinePlan, PORTS } from "./plan.ts";
 
+/** The CA of each fingerprint. Fetching it only once spares every further machine a TLS handshake. */
+const authorities = new Map<string, Promise<string>>();
+
 export async function joinMachine(plan: MachinePlan, joinToken: string): Promise<void> {
   const { name, address, directory } = plan;
   const { servers: invited, authority, secret: invitation } = parseJoinToken(joinToken);
-  const issuers = { servers: invited, ca: await fetchAuthority({ servers: invited }, authority) };
+  const fetched = authorities.getOrInsertComputed(authority, () => fetchAuthority({ servers: invited }, authority));
+  const issuers = { servers: invited, ca: await fetched };
   const token = newNodeToken();
   const key = createKey();
   await useInvitation(issuers, invitation, { name, role: "client", secret: token }).catch((error) => {
@@ -59,6 +63,7 @@ export function configOf({ directory }: MachinePlan): ConfigInput {
   return JSON.parse(readFileSync(join(directory, "dister.json"), "utf8"));
 }
 
-export function tokenOf({ directory }: MachinePlan): string {
-  return readFileSync(join(directory, "node.token"), "utf8");
+/** The token of the machine's programs. */
+export function tokenOf({ tokenFile }: MachinePlan): string {
+  return readFileSync(tokenFile, "utf8");
 }

@@ -12,6 +12,7 @@ export class Process {
   readonly child: ChildProcess;
   readonly ended: Promise<void>;
   #cpuMs = 0;
+  #isPaused = false;
 
   constructor(args: readonly string[], logPath: string) {
     const log = openSync(logPath, "a");
@@ -24,6 +25,21 @@ export class Process {
 
   get isRunning(): boolean {
     return this.child.exitCode === null && this.child.signalCode === null;
+  }
+
+  get isAwake(): boolean {
+    return this.isRunning && !this.#isPaused;
+  }
+
+  /** Pauses the process until the result is disposed of. */
+  pause(): Disposable {
+    this.#isPaused = true;
+    this.child.kill("SIGSTOP");
+    const resume = (): void => {
+      this.#isPaused = false;
+      this.child.kill("SIGCONT");
+    };
+    return { [Symbol.dispose]: resume };
   }
 
   /** The CPU time so far. After the end of the process, this is the last value that was read. */
@@ -43,6 +59,7 @@ export class Process {
 
   /** Resolves when `profile-probe.ts` in the process has done a step, or the process has ended. */
   async askProbe(step: "start" | "stop", path?: string): Promise<void> {
+    if (!this.isAwake) return;
     const done = Promise.withResolvers<void>();
     const onMessage = ({ profile }: { profile?: string }): void => {
       if (profile === step) done.resolve();

@@ -1,14 +1,15 @@
 // The texts and tables that the benchmark prints.
 
 import type { DayResult } from "./bad-days.ts";
-import type { Rest, Spread } from "./costs.ts";
+import type { ChangeCost, Rest, Spread } from "./costs.ts";
+import type { Failure } from "./machine.ts";
 
 /** What was measured at one size. */
 export interface SizeResult {
   readonly size: number;
   readonly rest: Rest;
   /** A change of the service for which all machines ask. */
-  readonly change: Spread;
+  readonly change: ChangeCost;
 }
 
 export function restLines({ servers, totalPercent, hostsPercent, idle }: Rest): string[] {
@@ -22,12 +23,25 @@ export function restLines({ servers, totalPercent, hostsPercent, idle }: Rest): 
   ];
 }
 
+export function failureText(failures: readonly Failure[]): string {
+  const answers = failures.filter(({ kind }) => kind !== "lock");
+  const locks = new Set(failures.filter(({ kind }) => kind === "lock").map(({ text }) => text));
+  const counts = `${answers.length} failed answers, ${locks.size} lost locks`;
+  return failures.length === 0 ? counts : `${counts}; BROKEN, as by: ${(answers[0] ?? failures[0]!).text}`;
+}
+
 export function spreadText({ medianMs, worstMs }: Spread): string {
   return `${medianMs.toFixed(0)} ms, at most ${worstMs.toFixed(0)} ms`;
 }
 
 export function largestMib({ servers }: Rest): number {
   return Math.max(...servers.map(({ mib }) => mib));
+}
+
+/** Describes how much the largest server has grown for each machine that was added. */
+export function memoryLine(smaller: Pick<SizeResult, "size" | "rest">, larger: typeof smaller): string {
+  const kib = (1_024 * (largestMib(larger.rest) - largestMib(smaller.rest))) / (larger.size - smaller.size);
+  return `a machine costs a server ${kib.toFixed(0)} KiB, from ${smaller.size} to ${larger.size} machines`;
 }
 
 export function sizeTable(results: readonly SizeResult[]): string {
@@ -40,34 +54,48 @@ export function sizeTable(results: readonly SizeResult[]): string {
 }
 
 export function dayTable(results: readonly DayResult[]): string {
-  const losses = ["instances lost", "sessions ended", "extra elections", "failed answers"];
+  const losses = ["instances lost", "locks lost", "sessions ended", "extra elections", "failed answers"];
   const rows = results.map((day) => [
-    ...[day.name, day.instancesLost, day.sessionsEnded, day.elections, day.failedAnswers],
+    ...[day.name, day.instancesLost, day.locksLost, day.sessionsEnded, day.elections, day.failedAnswers],
+    ...[day.standsMs.dister, day.standsMs.consul].map((ms) => (ms / 1_000).toFixed(2)),
     day.servedMs === undefined ? "never" : (day.servedMs / 1_000).toFixed(1),
     ...[day.serverMib, day.hostsPercent].map(Math.round),
     day.isKept ? "kept" : "BROKEN",
   ]);
   const notes = results.flatMap(({ name, notes: texts }) => texts.map((text) => `${name}: ${text}`));
-  const titles = ["bad day", ...losses, "served in s", "server MiB", "machines %", "promises"];
+  const titles = [
+    "bad day",
+    ...losses,
+    "write s",
+    "Consul write s",
+    "served in s",
+    "server MiB",
+    "machines %",
+    "promises",
+  ];
   return [table([titles, ...rows]), ...notes].join("\n");
 }
 
-/** The servers of a checkout at rest, with and without machines. */
+/** The servers of a checkout, with and without machines. */
 export interface Comparable {
   readonly empty: Rest;
-  readonly results: readonly Pick<SizeResult, "size" | "rest">[];
+  readonly results: readonly SizeResult[];
 }
 
-/** Compares the CPU time of the servers at rest. A ratio below 1 means that this checkout needs less. */
+/** Compares the CPU time of the servers at rest, and for a change. A ratio below 1 means that this checkout needs less. */
 export function ratioLines(own: Comparable, other: Comparable, otherName: string): string[] {
-  return own.results.map(({ size }, at) => {
+  return own.results.flatMap(({ size }, at) => {
     const total = ({ results }: Comparable): number => results[at]!.rest.totalPercent;
     // One percent of a core is 10,000 µs in each second.
     const eachUs = (side: Comparable): number => ((total(side) - side.empty.totalPercent) * 10_000) / size;
     const ratio = (of: typeof total, unit: string): string =>
       `${(of(own) / of(other)).toFixed(2)} (${of(own).toFixed(1)} to ${of(other).toFixed(1)} ${unit})`;
-    const ratios = `${ratio(total, "% of a core")} in total, ${ratio(eachUs, "µs a second")} for each machine`;
-    return `${size} machines, CPU time of the servers against ${otherName}: ${ratios}`;
+    const changeMs = ({ results }: Comparable): number => results[at]!.change.cpuMs;
+    return [
+      `${size} machines, CPU time of the servers against ${otherName}:`,
+      `  at rest: ${ratio(total, "% of a core")} in total, ${ratio(eachUs, "µs a second")} for each machine`,
+      `  a change for all machines: ${ratio(changeMs, "ms")}`,
+    ];
   });
 }
 

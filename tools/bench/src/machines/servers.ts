@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { isRunning } from "@dister/testing/internal";
+import { daemonArguments } from "./daemon-arguments.ts";
 import { PORTS, type Site } from "./plan.ts";
 import type { Process, Processes } from "./processes.ts";
 import { poll } from "./waits.ts";
 
 export const SERVERS = [0, 1, 2] as const;
-const OWN_ADDRESS = new URL("own-address.mjs", import.meta.url).href;
 const ANSWER_MS = 60_000;
 const COMMAND_MS = 240_000;
 
@@ -37,7 +37,7 @@ export class Servers {
   async setUp(): Promise<void> {
     const pids: number[] = [];
     const setUp = async (server: number, ...command: string[]): Promise<string> => {
-      const place = [`--dir=${this.#pathOf(server)}`, `--address=${this.#addressOf(server)}`];
+      const place = [`--dir=${this.#pathOf(server)}`, `--address=${this.addressOf(server)}`];
       const args = [...command, ...place, `--name=server${server}`, `--base-port=${PORTS.raft}`, "--json"];
       const noteProcess = ({ stderr }: { stderr: string }) => {
         for (const [, pid] of stderr.matchAll(/started process (\d+)/g)) pids.push(Number(pid));
@@ -66,9 +66,9 @@ export class Servers {
   }
 
   start(server: number): void {
-    const args = [join(this.#site.root, "apps/cli/bin/disterd.js"), "--cfg", this.#pathOf(server, "dister.json")];
-    const preload = `--import=${OWN_ADDRESS}?${this.#addressOf(server)}`;
-    this.processes[server] = this.#starter.start(`server${server}`, [preload, ...args], true);
+    const place = { address: this.addressOf(server), directory: this.#pathOf(server) };
+    const args = daemonArguments(this.#site.roots.servers, place);
+    this.processes[server] = this.#starter.start(`server${server}`, args, true);
   }
 
   async ready(server: number): Promise<void> {
@@ -78,12 +78,21 @@ export class Servers {
   /** Waits for a leader, and returns its number and its term. */
   leader(): Promise<{ server: number; term: number }> {
     return poll("a leader", async () => {
-      for (const server of SERVERS.filter((one) => this.processes[one]!.isRunning)) {
+      for (const server of SERVERS.filter((one) => this.processes[one]!.isAwake)) {
         const { raft } = await this.status(server);
         if (raft.role === "leader") return { server, term: raft.term };
       }
       return undefined;
     });
+  }
+
+  /** The number of client nodes that send their heartbeats to a server. */
+  async clientCount(server: number): Promise<number> {
+    return (await this.call<{ total: number }>("GET /api/v1/cluster/clients?limit=1", undefined, server)).total;
+  }
+
+  addressOf(server: number): string {
+    return `${this.#site.network}.0.${1 + server}`;
   }
 
   status(server?: number): Promise<Status> {
@@ -95,16 +104,12 @@ export class Servers {
     return JSON.parse(await this.send(route, body, server));
   }
 
-  /** Sends a request, by default to the first server that runs. @throws Error unless it succeeds. */
-  async send(
-    route: string,
-    body?: unknown,
-    server = this.processes.findIndex((one) => one.isRunning),
-  ): Promise<string> {
+  /** Sends a request, by default to the first server that is awake. @throws Error unless it succeeds. */
+  async send(route: string, body?: unknown, server = this.processes.findIndex((one) => one.isAwake)): Promise<string> {
     const [method, path] = route.split(" ");
     const token = readFileSync(this.#pathOf(0, "root.token"), "utf8").trim();
     const sent = request({
-      ...{ host: this.#addressOf(server), port: PORTS.api, method, path, agent: this.#agent },
+      ...{ host: this.addressOf(server), port: PORTS.api, method, path, agent: this.#agent },
       ca: readFileSync(this.#pathOf(0, "data/certificates/ca.pem")),
       headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
       signal: AbortSignal.timeout(ANSWER_MS),
@@ -118,7 +123,7 @@ export class Servers {
   /** Returns what `dister status` prints. */
   async statusText(): Promise<string> {
     const env = {
-      DISTER_URL: `https://${this.#addressOf(0)}:${PORTS.api}`,
+      DISTER_URL: `https://${this.addressOf(0)}:${PORTS.api}`,
       DISTER_TOKEN_FILE: this.#pathOf(0, "root.token"),
       DISTER_CA_FILE: this.#pathOf(0, "data/certificates/ca.pem"),
     };
@@ -132,11 +137,11 @@ export class Servers {
 
   #dister(args: readonly string[], env: NodeJS.ProcessEnv) {
     const options = { env: { ...env, HOME: this.#site.directory }, timeout: COMMAND_MS, maxBuffer: Infinity };
-    return promisify(execFile)(process.execPath, [join(this.#site.root, "apps/cli/bin/dister.js"), ...args], options);
-  }
-
-  #addressOf(server: number): string {
-    return `${this.#site.network}.0.${1 + server}`;
+    return promisify(execFile)(
+      process.execPath,
+      [join(this.#site.roots.servers, "apps/cli/bin/dister.js"), ...args],
+      options,
+    );
   }
 
   #pathOf(server: number, file = ""): string {

@@ -10,32 +10,49 @@ import { ConfigSchema } from "@dister/types/internal/schemas";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { withSecretFiles } from "../../../../apps/daemon/src/config/secrets.ts";
 import { CertificateRenewal } from "../../../../apps/daemon/src/node/certificate-renewal.ts";
+import { ConsulRelay } from "../../../../packages/consul/src/consul-relay.ts";
 import { DnsServer } from "../../../../packages/dns/src/index.ts";
 import { ClientNode, IdentityFile, parsePeerAddress, Self } from "../../../../packages/server/src/index.ts";
 import { CallAccount } from "../../../../packages/server/src/internal.ts";
 import type { HttpApiParts } from "../../../../packages/server/src/transport/http-api.ts";
 import { TcpPeers, TlsCredentials } from "../../../../packages/wire/src/index.ts";
-import { configOf } from "./join.ts";
-import type { LocalNode } from "./local-node.ts";
+import { configOf, tokenOf } from "./join.ts";
+import type { Change, LocalNode } from "./local-node.ts";
 import type { MachinePlan } from "./plan.ts";
 
 const NEVER = new AbortController().signal;
+const CALLER = { address: "127.0.0.1", channel: "loopback" } as const;
 
 export async function startStandIn(plan: MachinePlan): Promise<LocalNode> {
   const config = withSecretFiles(ConfigSchema.parse(configOf(plan)), logger);
-  const secret = config.Agent.token;
+  const secret = tokenOf(plan);
   const { node, api, save } = await startNode(plan, config);
-  const dns = plan.usesDns
-    ? new DnsServer({ backend: node.catalog(secret), clock, rng, logger }, config.Dns)
-    : undefined;
-  const session = { method: "PUT", url: "/v1/session/create", body: Buffer.from("{}"), secret, signal: NEVER };
+  const backend = plan.usesDns ? node.catalog(config.Agent.token) : undefined;
+  const dns = backend && new DnsServer({ backend, clock, rng, logger }, config.Dns);
   return {
     isReady: async () => node.notReady === undefined,
     call: dispatching(api, secret),
     resolve: (query) => dns!.answer(query, "udp", "127.0.0.1"),
-    createSession: async () => (await node.relay.send({ ...session, waitMs: 0, changes: ["keys"] })).status,
+    consul: relaying(new ConsulRelay(node.relay), secret),
+    expect: backend && ((change, arrived) => expectIn(backend, change, arrived)),
     save,
   };
+}
+
+/** Listens to the data from which DNS answers. Polling would take the CPU time that the change needs. */
+async function expectIn(backend: ReturnType<ClientNode["catalog"]>, change: Change, arrived: () => void) {
+  const { state } = await backend.catalogOf({ name: change.service });
+  const done = (): void => {
+    for (const stop of stops) stop();
+    arrived();
+  };
+  const stops = [
+    state.onChange(({ instances }) => {
+      if (instances.some(({ instance }) => instance?.host === change.address)) done();
+    }),
+    // The change can be part of a new copy. If it is not, the question that follows an arrival finds that out.
+    state.onReset(done),
+  ];
 }
 
 async function startNode(plan: MachinePlan, config: Config) {
@@ -107,6 +124,26 @@ function openIdentity(plan: MachinePlan, group: string) {
   return { identity, save: () => writeFileSync(saved, JSON.stringify(identity.current)) };
 }
 
+function relaying(relay: ConsulRelay, secret: string): LocalNode["consul"] {
+  return async (route, body) => {
+    const [method, url] = route.split(" ") as [string, string];
+    const reply = await relay.handle({
+      method,
+      url,
+      headers: {},
+      caller: { ...CALLER, secret },
+      // Each request has its own signal, because all listeners of a shared one would be searched for each request.
+      signal: new AbortController().signal,
+      admit: () => undefined,
+      hold: () => {},
+      body: async () => Buffer.from(JSON.stringify(body) ?? ""),
+      turn: async () => {},
+    });
+    const text = reply.body instanceof Uint8Array ? Buffer.from(reply.body).toString() : [...reply.body].join("");
+    return { status: reply.status, text, index: Number(reply.headers["X-Consul-Index"]) };
+  };
+}
+
 function dispatching({ dispatcher, accounts }: HttpApiParts, secret: string): LocalNode["call"] {
   const connection = { key: { name: "a program" }, close: () => {} };
   return (operation, query, body) =>
@@ -117,7 +154,7 @@ function dispatching({ dispatcher, accounts }: HttpApiParts, secret: string): Lo
         query,
         requestId: undefined,
         withoutStreams: {},
-        caller: { secret, address: "127.0.0.1", channel: "loopback" },
+        caller: { ...CALLER, secret },
         account: new CallAccount(accounts, connection, 0),
         signal: NEVER,
         body: () => Buffer.from(JSON.stringify(body)),

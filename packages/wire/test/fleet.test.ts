@@ -8,6 +8,7 @@ import { isLocalAddress, until } from "@dister/testing/internal";
 import { LIMITS, ROLE } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerLink } from "../src/peers/peer-link.ts";
+import { SILENT_MS } from "../src/peers/silent-clients.ts";
 import type { TcpPeers } from "../src/peers/tcp-peers.ts";
 import { A, at, B, C, infoOf, open, refusal } from "./lab.ts";
 
@@ -81,6 +82,47 @@ test("a client node beyond the limit is told so, and gets in when another has le
   await first.close();
   await until(() => server.clientNodes().count === 0, "the first has left");
   expect(await hello()).toBe("none");
+});
+
+/** A server that holds each heartbeat for a second, and a client node that does nothing by itself, because its clock stands still. */
+async function heldHeartbeats() {
+  const clock = new ManualClock();
+  const server = await started(B, { clientsMax: 1 }, { clock });
+  server.serve("echo", (_from, body) => body);
+  server.serve("heartbeat", async (_from, body) => {
+    await turn();
+    clock.advance(1_000);
+    return body;
+  });
+  const peers = await connectedClient(A, server, { clock: new ManualClock() });
+  return { clock, server, call: (method: string) => peers.call(B, method, NONE) };
+}
+
+test("a machine whose heartbeats stop frees its place for another (S4)", async () => {
+  const { clock, server, call } = await heldHeartbeats();
+  await call("heartbeat");
+  clock.advance(SILENT_MS - 1);
+  expect(server.clientNodes().count).toBe(1);
+  clock.advance(1);
+  expect(server.clientNodes().count).toBe(0);
+  await connectedClient(C, server);
+});
+
+test("a connection stays while it has heartbeats", async () => {
+  const { clock, server, call } = await heldHeartbeats();
+  for (let count = 0; count < 5; count++) {
+    await call("heartbeat");
+    clock.advance(SILENT_MS / 2);
+  }
+  expect(server.clientNodes().count).toBe(1);
+});
+
+test("a connection that a client node keeps in reserve stays, whether or not it is used now and then", async () => {
+  const { clock, server, call } = await heldHeartbeats();
+  clock.advance(10 * SILENT_MS);
+  await call("echo");
+  clock.advance(10 * SILENT_MS);
+  expect(server.clientNodes().count).toBe(1);
 });
 
 // Connections to any address of loopback come from 127.0.0.1.

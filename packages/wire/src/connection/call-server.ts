@@ -39,8 +39,12 @@ export class CallServer {
     this.#handlers.set(method, handler);
   }
 
-  /** Handles a call frame. @throws DisterError `DISTER_ERR_MESSAGE` if it is malformed. */
-  take(connection: Connection, from: NodeInfo, ownId: () => string, frame: Frame): void {
+  /**
+   * Handles a call frame.
+   * @returns a promise that resolves when the answer is queued; undefined if the call is refused.
+   * @throws DisterError `DISTER_ERR_MESSAGE` if it is malformed.
+   */
+  take(connection: Connection, from: NodeInfo, ownId: () => string, frame: Frame): Promise<void> | undefined {
     const { method, body } = decodeCall(frame.body);
     const handler = this.#handlers.get(method);
     const caller = this.#callers.get(connection) ?? this.#accept(connection);
@@ -55,7 +59,7 @@ export class CallServer {
     } else {
       const bytes = CALL_BYTES + body.length;
       caller.running++;
-      void this.#run({ connection, frame, method, ownId }, () =>
+      const answered = this.#run({ connection, frame, method, ownId }, () =>
         handler(from, asBuffer(body), caller.closing.signal),
       ).then(() => {
         caller.running--;
@@ -63,7 +67,9 @@ export class CallServer {
         if (caller.dismissal !== undefined && caller.running === 0) connection.finish(caller.dismissal);
       });
       connection.addCallBytes(bytes);
+      return answered;
     }
+    return undefined;
   }
 
   /**

@@ -1,8 +1,9 @@
-import { LIMITS, type Logger } from "@dister/types";
+import { type Clock, LIMITS, type Logger } from "@dister/types";
 import type { Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 import { REMOVED_REFUSAL } from "../connection/handshake.ts";
 import { sourceOf } from "./admission.ts";
+import { SilentClients } from "./silent-clients.ts";
 
 /**
  * How many frames all client connections together can have handled in one turn of the event loop. Each connection gets at least
@@ -22,6 +23,7 @@ export class ClientConnections {
   /** Tells by the subject of its certificate whether a client node was removed from the cluster. */
   isRemoved: (subject: string) => boolean = () => false;
   readonly #logger: Logger;
+  readonly #silent: SilentClients;
   /** The number of connections from each IPv4 address or IPv6 network. */
   readonly #countBySource = new Map<string, number>();
   /**
@@ -35,9 +37,10 @@ export class ClientConnections {
   /** The number of connections that had frames handled in the previous turn of the event loop. */
   #activeBefore = 0;
 
-  constructor(logger: Logger, max: number) {
+  constructor({ logger, clock }: { readonly logger: Logger; readonly clock: Clock }, max: number) {
     this.max = max;
     this.#logger = logger;
+    this.#silent = new SilentClients(clock);
   }
 
   get count(): number {
@@ -65,8 +68,9 @@ export class ClientConnections {
   /**
    * Passes the frames from a client node's connection to `handler`, within the limits on memory and processing time that all
    * client nodes share.
+   * @param handler - for a call, returns a promise that resolves when the call is answered.
    */
-  listen(connection: Connection, handler: (frame: Frame) => void): void {
+  listen(connection: Connection, handler: (frame: Frame) => Promise<void> | undefined): void {
     const source = sourceOf(connection.remoteAddress);
     this.#bytes.set(connection, 0);
     this.#countAt(source, 1);
@@ -74,10 +78,11 @@ export class ClientConnections {
       this.#countAt(source, -1);
       this.#bytesTotal -= this.#bytes.get(connection)!;
       this.#bytes.delete(connection);
+      this.#silent.closed(connection);
     });
     connection.onGrowth(() => this.#limitBytes(connection));
     connection.listen((frame) => {
-      handler(frame);
+      this.#silent.heard(connection, handler(frame));
       this.#limitFrames(connection);
     });
   }

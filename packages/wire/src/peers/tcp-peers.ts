@@ -101,7 +101,7 @@ export class TcpPeers implements Transport, PeerRpc {
       onInfo(info, observedAddress);
     };
     this.#calls = new CallServer(side.logger);
-    this.#clients = new ClientConnections(side.logger, clientsMax);
+    this.#clients = new ClientConnections(side, clientsMax);
     // A waiting connection uses the file descriptor that is reserved for a client node.
     this.#queue = new HandshakeQueue(side.clock, () => Math.max(connectionsMax, clientsMax - this.#clients.count));
   }
@@ -434,7 +434,7 @@ export class TcpPeers implements Transport, PeerRpc {
       if (purpose === "raft" && !this.#closed) this.#peers.get(info.id)?.verify();
     });
     if (purpose === "repl") this.#reportProgress(connection, () => this.#receiver?.peerProgress(info.id));
-    connection.listen((frame) => this.#frame(connection, purpose, info, frame));
+    connection.listen((frame) => void this.#frame(connection, purpose, info, frame));
   }
 
   /**
@@ -455,7 +455,8 @@ export class TcpPeers implements Transport, PeerRpc {
     });
   }
 
-  #frame(connection: Connection, purpose: "raft" | "repl", info: NodeInfo, frame: Frame): void {
+  /** @returns for a call, a promise that resolves when it is answered. */
+  #frame(connection: Connection, purpose: "raft" | "repl", info: NodeInfo, frame: Frame): Promise<void> | undefined {
     if (frame.kind === FRAME_KIND.raft) {
       if (info.role === ROLE.client) throw badMessage("a client node cannot send Raft messages");
       const message = decodeRaftMessage(frame.body);
@@ -464,8 +465,9 @@ export class TcpPeers implements Transport, PeerRpc {
     } else if (frame.kind === FRAME_KIND.ping) {
       connection.send(encodeFrame({ kind: FRAME_KIND.pong }, frame.body));
     } else if (frame.kind === FRAME_KIND.call && purpose === "repl") {
-      this.#calls.take(connection, info, () => this.#side.self().id, frame);
+      return this.#calls.take(connection, info, () => this.#side.self().id, frame);
     } else throw badMessage(`unexpected kind ${frame.kind} on the ${purpose} port`);
+    return undefined;
   }
 
   async #takeSnapshot(connection: Connection, from: NodeId): Promise<void> {

@@ -1,12 +1,12 @@
 // A fleet that needs longer than a lease to reach its servers again.
 
 import { isHealthy } from "@dister/model/services";
-import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
 import { LeaderBench } from "./leader-bench.ts";
 
 const LEASE_MS = 15_000;
-const LARGE = LIMITS.smallClusterMachinesMax + 1;
+/** A fleet whose leases can wait for the longest time. */
+const LARGE = 51;
 const FLAGS = { isMember: false, isCopy: false, keepsAddress: false };
 
 const agentOf = (number: number): string => (number + 1).toString(16).toUpperCase().padStart(16, "0");
@@ -75,10 +75,23 @@ test("after a second election, the machines that the first leader has heard coun
   expect(away()).toEqual([]);
 });
 
-test("in a small cluster, a lease ends on time", async () => {
-  const { runUntil, away } = await fleetOf(6, LARGE - 1);
-  await runUntil(16, slowly(5));
-  expect(away()).toContain(5);
+test.each([3, 6, 20, 50, 51])("among %i machines, a dead one ends on time if no other is late", async (size) => {
+  const { runUntil, away } = await fleetOf(1, size);
+  await runUntil(16, () => []);
+  expect(away()).toEqual([0]);
+});
+
+test.each([
+  [10, 16],
+  [25, 32.5],
+  [49, 58.9],
+])("while %i machines return, a dead one is kept for at most %d seconds longer", async (size, seconds) => {
+  const { runUntil, away } = await fleetOf(size, size);
+  const endSecond = Math.floor(LEASE_MS / 1_000 + seconds);
+  await runUntil(endSecond - 1, slowly(size - 1));
+  expect(away()).toEqual([]);
+  await runUntil(endSecond + 1, slowly(size - 1));
+  expect(away()).toContain(size - 1);
 });
 
 test("a dead machine is kept for at most a minute longer than its lease", async () => {

@@ -73,9 +73,19 @@ describe.each(Object.entries(SIGNS))("a program with %s", (_name, sign) => {
 
   test("stays a last resort if its node was silent for a part of its TTL", async () => {
     const { bench, beat, use } = await program();
-    await bench.pass(3_000);
+    // The TTL of a sole machine waits too briefly to start again in full.
+    await bench.pass(8_000);
     await beat(20_000);
     expect(use()).toBe("last resort");
+  });
+
+  test("has its whole TTL again after a short silence of its node, and is critical if it misses that", async () => {
+    const { bench, beat, use } = await program();
+    await bench.pass(3_000);
+    await beat(TTL_MS - 1_000);
+    expect(use()).toBe("used");
+    await beat(4_000);
+    expect(use()).toBe("unused");
   });
 
   test("stays a last resort if the servers were down for a part of its TTL", async () => {

@@ -155,6 +155,11 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
+  machineCount(): number {
+    return this.state.machines.leasedCount;
+  }
+
+  /** @internal */
   machine(name: string): Machine | undefined {
     checkString("name", name, 0);
     return this.state.machines.get(name);

@@ -2,7 +2,15 @@
 
 import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
 import { type Command, ENTRY_KIND, NO_LOGGER, ROLE } from "@dister/types";
-import { type InstanceConfig, NODE_ROLE, nodeTokenName, type StatusChange, type Token } from "@dister/types/internal";
+import {
+  encodeMembership,
+  type InstanceConfig,
+  membershipOf,
+  NODE_ROLE,
+  nodeTokenName,
+  type StatusChange,
+  type Token,
+} from "@dister/types/internal";
 import { encodeCommand, openStore, type Store } from "../src/index.ts";
 
 const SERVICES = ["api", "cache", "web", "worker"];
@@ -39,6 +47,13 @@ export class Fleet {
     const payload = encodeCommand({ requestId: `r${index}`, timeMs: index, wallMs: index, authorization, command });
     const [outcome] = await store.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]);
     if (outcome!.error !== undefined) throw new Error(outcome!.error.message);
+  }
+
+  async setStateVersion(version: number): Promise<void> {
+    const payload = encodeMembership(membershipOf([], version));
+    await this.store.apply([
+      { index: this.store.applied().index + 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload },
+    ]);
   }
 
   async boot(at: number): Promise<void> {

@@ -70,6 +70,7 @@ const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   service: ["web"],
   instance: [{ service: "web", id: "1" }],
   machine: ["vm"],
+  machineCount: [],
   machineOfAgent: ["vm"],
   instancesOfAgent: ["vm"],
   servicesNamed: ["web"],

@@ -13,7 +13,7 @@ import {
 } from "@dister/types";
 import type { MachineChange, ServiceChange } from "@dister/types/internal";
 import type { Presence } from "./presence.ts";
-import { OVERDUE_MS_MAX, ReturningAgents } from "./returning-agents.ts";
+import { overdueMsMax, ReturningAgents } from "./returning-agents.ts";
 import type { Term } from "./term.ts";
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "./ttl-deadlines.ts";
 
@@ -41,15 +41,13 @@ export interface LeaseKeeperParts {
     | "locks"
     | "instance"
     | "machineOfAgent"
-    | "machines"
+    | "machineCount"
     | "agentOfLease"
     | "onChange"
   >;
   readonly gateway: LeaderGateway;
   readonly presence: Pick<Presence, "listen" | "heardMs" | "returnedMs">;
   readonly logger: Logger;
-  /** Default: `LIMITS.smallClusterMachinesMax`. */
-  readonly smallMachinesMax?: number | undefined;
 }
 
 /** A lease or a `ttl` check that was not renewed in time. */
@@ -67,8 +65,8 @@ interface OverdueTtl {
  *
  * Each leader writes only the first renewal of a lease to the log, and tracks later renewals in memory; see
  * `ttl-deadlines.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
- * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. In a large
- * cluster, the leases of a machine last up to a minute longer while the fleet reconnects; see {@link ReturningAgents}.
+ * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. The
+ * leases of a machine last up to a minute longer while the fleet reconnects; see {@link ReturningAgents}.
  *
  * The keeper is *starting* until the deadlines are in the log, and then *active* (`#returning` is set). Only an active keeper accepts
  * renewals. A lease whose expiry is `OVER` is never renewed again in that term.
@@ -132,12 +130,12 @@ export class LeaseKeeper {
   }
 
   /**
-   * Decides whether a TTL that has run out must wait, because it belongs to a machine of a large fleet that is still reconnecting.
+   * Decides whether a TTL that has run out must wait, because it belongs to a machine of a fleet that is still reconnecting.
    * @returns the milliseconds after which to ask again, or 0 if the TTL ends now.
    */
   graceMs({ agent, ttlMs, overdueMs }: OverdueTtl): number {
-    const leftMs = OVERDUE_MS_MAX - overdueMs;
-    if (agent === undefined || leftMs <= 0 || !this.#isLarge) return 0;
+    const leftMs = overdueMsMax(this.#parts.state.machineCount()) - overdueMs;
+    if (agent === undefined || leftMs <= 0) return 0;
     if (this.#returning === undefined) return SEARCH_MS;
     if (this.#renewableLeaseOf(agent) === undefined) return 0;
     const awaitedMs = this.#returning.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs();
@@ -153,11 +151,6 @@ export class LeaseKeeper {
       const leftMs = Math.max(0, Math.floor(expiresMs.get(id)! - nowMs));
       return [id, Number.isFinite(leftMs) ? leftMs : null];
     });
-  }
-
-  get #isLarge(): boolean {
-    const { state, smallMachinesMax = LIMITS.smallClusterMachinesMax } = this.#parts;
-    return state.machines().length > smallMachinesMax;
   }
 
   #renewableLeaseOf(agent: string): LeaseId | undefined {
@@ -242,7 +235,7 @@ export class LeaseKeeper {
     if (previous?.agent === undefined) return;
     // The first heartbeat of a node that has restarted is no return, so its lease would not wait for that heartbeat.
     const hasRestarted = previous.stopped ? !machine?.stopped : machine?.place?.boot !== previous.place?.boot;
-    const restarted = hasRestarted && this.#isLarge ? this.#renewableLeaseOf(previous.agent) : undefined;
+    const restarted = hasRestarted ? this.#renewableLeaseOf(previous.agent) : undefined;
     if (restarted !== undefined) this.#renewUnawaited([restarted]);
     for (const lease of this.#dependent.values()) if (lease.agent === previous.agent) this.#endIfOrphaned(lease);
   }

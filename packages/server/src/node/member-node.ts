@@ -415,15 +415,10 @@ export class MemberNode {
       },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
-    const { smallMachinesMax } = this.#options;
     const leases = new LeaseRenewals({ peers, clock });
     const shared = { self: self.id, raft, state, scheduler, logger };
     const health = new HealthMonitor({ ...shared, peers, clock, rng }, this.#options.checks);
-    const leading = new WhileLeader(
-      raft,
-      clock,
-      (term) => new Leader(term, { ...shared, gateway, health, smallMachinesMax }),
-    );
+    const leading = new WhileLeader(raft, clock, (term) => new Leader(term, { ...shared, gateway, health }));
     const comparison = new StateComparison(
       { self: self.id, raft, state, gateway, peers, isUp, clock, logger },
       (error) => this.#options.onFatal(error),

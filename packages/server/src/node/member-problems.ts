@@ -37,7 +37,7 @@ export function memberProblemCollector(
       ),
       ...nameProblems(self.info().name, member.current?.membership.keptName),
       ...scanProblems(discovery.partlyScanned),
-      ...(self.role === ROLE.server ? clientLimitProblems(host, state.machines()) : []),
+      ...(self.role === ROLE.server ? clientLimitProblems(host, state.machineCount()) : []),
       ...hostProblems(host, clock.wallMs()),
       ...(member.current?.health.problems ?? []),
       ...api().agents.own.problems,

@@ -1,4 +1,4 @@
-import { definitionOf, joinConflict, previousAddress } from "@dister/model/services";
+import { definitionOf, isAway, joinConflict, previousAddress } from "@dister/model/services";
 import { commandLine } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import {
@@ -116,9 +116,8 @@ function join(command: Join, context: Context): number {
   const hasOtherName = (state.machines.ofAgent(agent) ?? old) !== old;
   const reason = hasOtherName ? `another machine has the id ${agent}` : joinConflict(command, old, oldLease, caller);
   if (reason !== undefined) throw conflict("nameFree", inWordsOfVersion(reason, name, context));
-  if (old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceInstancesMax) {
-    throw busy("the table of machines", LIMITS.serviceInstancesMax);
-  }
+  const isFull = old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceInstancesMax;
+  const forgotten = isFull ? machineToForget(context) : undefined;
 
   const keepsLease = oldLease?.ttlMs === leaseMs && !oldLease.isInherited;
   const lease = { ttlMs: leaseMs, name: `agent ${name}`, ...(caller && { owner: caller }) };
@@ -147,12 +146,29 @@ function join(command: Join, context: Context): number {
   if (old?.agent === agent) moveInstances(context, command, formerAddress ?? address);
   else if (old?.restored && isMember && old.address === address) giveInstances(context, old.agent!, agent);
   else if (old?.agent !== undefined) deleteInstances(context, state.services.ofAgent(old.agent));
+  deleteMachine(context, forgotten);
   if (!keepsLease) addLease(context, lease);
   putMachine(context, name, machine);
   updatePresence(context, [agent]);
   if (!staysAtAddress && command.isAddressVerified) takeAddress(context, address);
   if (machine.mode !== "active") updateDrains(context);
   return 1;
+}
+
+/** The first state version in which a full table forgets a machine that is away. */
+const FORGETTING_VERSION = 6;
+
+/**
+ * Returns the machine that a full table gives up for a new one: the one that has been away the longest. A drained machine is expected
+ * back, and so comes last. The order of the names breaks a tie.
+ * @throws Rejection `DISTER_ERR_BUSY` if no machine is away.
+ */
+function machineToForget({ state }: Context): Machine {
+  const away = stateVersionOf(state.membership) < FORGETTING_VERSION ? [] : state.machines.values().filter(isAway);
+  if (away.length === 0) throw busy("the table of machines", LIMITS.serviceInstancesMax);
+  const undrained = away.filter(({ mode }) => mode === "active");
+  const candidates = undrained.length > 0 ? undrained : away;
+  return candidates.reduce((oldest, one) => (one.awaySinceMs! < oldest.awaySinceMs! ? one : oldest));
 }
 
 /** Returns a machine without the fields that each join sets anew. */

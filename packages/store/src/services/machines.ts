@@ -45,6 +45,11 @@ export class Machines {
     return this.#byName;
   }
 
+  get leasedCount(): number {
+    return this.#byLease.size;
+  }
+
+  /** The number of machines that have an agent, whether it runs or is away. */
   get agentCount(): number {
     return this.#byAgent.size;
   }

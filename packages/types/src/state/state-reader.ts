@@ -172,6 +172,11 @@ export interface StateReader {
    */
   machines(): readonly Machine[];
   /**
+   * Returns the size of the fleet, in constant time: the number of machines whose agent has a lease.
+   * @internal
+   */
+  machineCount(): number;
+  /**
    * Returns a machine by its name, ignoring case.
    * @internal
    */

@@ -51,8 +51,6 @@ export class Server {
   hasPower = true;
   /** How it runs health checks from its next start. */
   checks: NonNullable<MemberNodeOptions["checks"]> = WITHOUT_PROGRAMS;
-  /** Makes the node work as it does in a large cluster, from its next start. */
-  isLarge = false;
   readonly #parts: ServerParts;
   readonly #log: MemoryLogStore;
   readonly #fileSystem = new MemoryFileSystem();
@@ -105,7 +103,6 @@ export class Server {
       peers: [],
       raft: RAFT,
       checks: this.checks,
-      ...(this.isLarge && { smallMachinesMax: 0 }),
       api: { host: address.host, port: 0, hosts: [], origins: [] },
       onFatal: fail,
     });

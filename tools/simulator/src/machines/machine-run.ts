@@ -30,15 +30,12 @@ export class MachineRun {
   readonly #excused: Set<string>;
   /** The addresses that no caller may get, each with the rule that it would violate. */
   readonly #forbidden = new Map<string, Rule>();
-  /** Whether the servers work as they do in a large cluster. */
-  readonly #isLarge: boolean;
   #addressCount = 0;
 
   constructor(world: World) {
     const random = world.simulation.random("machines");
     this.#world = world;
     this.#random = random;
-    this.#isLarge = random.chance(0.7);
     const leaseMs = random.pick([6_000, 15_000]);
     this.#machines = ["vm1", "vm2", "vm3"].map(
       (name) => new AgentMachine(world, { name, address: this.#newAddress(), leaseMs }),
@@ -74,7 +71,6 @@ export class MachineRun {
       this.#machines.find(({ address }) => address === host)?.resultAt(port!) ?? RESULTS.unreachable;
     for (const server of this.#world.cluster.servers) {
       server.checks = { probe };
-      server.isLarge = this.#isLarge;
       await server.start();
     }
     for (const machine of this.#machines) await this.#boot(machine);
@@ -136,9 +132,11 @@ export class MachineRun {
     const early = this.#machines.at(-1)!;
     const leaseOf = ({ name }: AgentMachine) => this.#world.cluster.history.state.machine(name)?.lease;
     const [earlyLease, lateLease] = [leaseOf(early), leaseOf(late)];
-    await Promise.all([early.cut(0.7 * early.leaseMs), late.cut(late.leaseMs)]);
+    // A lease can date from a second before the cut, and the next heartbeat can take more than a second after it.
+    const earlyCutMs = Math.min(0.7 * early.leaseMs, late.leaseMs - 2_500);
+    await Promise.all([early.cut(earlyCutMs), late.cut(late.leaseMs)]);
     await this.#settle();
-    if (this.#isLarge && leaseOf(early) === earlyLease && leaseOf(late) !== lateLease)
+    if (leaseOf(early) === earlyLease && leaseOf(late) !== lateLease)
       this.#world.fail("late-returns", `${late.name} has lost its lease`);
   }
 

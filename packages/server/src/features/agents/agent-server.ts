@@ -14,6 +14,7 @@ import {
   type NodeInfo,
   ROLE,
   type ServiceInstance,
+  type StateReader,
 } from "@dister/types";
 import { type AgentClaim, type AgentNode, conflict, type Machine, type Permission } from "@dister/types/internal";
 import { isOwnMachine } from "@dister/types/internal/addresses";
@@ -42,7 +43,7 @@ const HEARTBEATS_PER_LEASE = 4;
 type From = Pick<NodeInfo, "id" | "ip" | "role">;
 
 interface AgentServerParts extends LeaderCaller {
-  readonly state: AgentState & NameRecords;
+  readonly state: AgentState & NameRecords & Pick<StateReader, "machineCount">;
   readonly agents: AgentRegistry;
   /** Returns the address of this member. */
   readonly address: () => string | undefined;
@@ -107,7 +108,7 @@ export class AgentServer {
     const reason = this.#conflict(claim);
     if (reason !== undefined) throw conflict("nameFree", reason);
     const old = state.machine(name);
-    if (old === undefined && !claim.isMember) assertRoomForMachine(host, state.machines());
+    if (old === undefined && !claim.isMember) assertRoomForMachine(host, state.machineCount());
     const writer = auth && { auth };
     if (!this.#hasJoined(request, claim, old) || this.#leaseOf(old)!.ttlMs !== request.leaseMs) {
       // Called only to validate: the name and the address become part of instances, so they must be valid there.

@@ -2,19 +2,17 @@
 // the connections of one server, because all machines can come to that server after an outage.
 
 import { LIMITS } from "@dister/types";
-import { conflict, type Finding, type Machine } from "@dister/types/internal";
+import { conflict, type Finding } from "@dister/types/internal";
 import type { HostStats } from "../../metrics/host-stats.ts";
 
 const WARNING_PART = 0.8;
 
 type Host = Pick<HostStats, "clientNodes"> | undefined;
-type Machines = readonly Pick<Machine, "lease">[];
 
-/** @param machines - all machines of the cluster. */
-export function clientLimitProblems(host: Host, machines: Machines): Finding[] {
+export function clientLimitProblems(host: Host, machineCount: number): Finding[] {
   const limit = host?.clientNodes?.();
   if (limit === undefined) return [];
-  const count = Math.max(limit.count, presentCount(machines));
+  const count = Math.max(limit.count, machineCount);
   if (count < WARNING_PART * limit.max) return [];
   const title = `The cluster has ${count} machines, and the server accepts at most ${limit.max}`;
   const advice = `At that limit, new machines are refused. Give every server more memory or open files, and restart it. No cluster holds more than ${LIMITS.clientNodesMax}.`;
@@ -25,13 +23,9 @@ export function clientLimitProblems(host: Host, machines: Machines): Finding[] {
  * Call it only for a machine of which the cluster has no record, so that a known machine can return.
  * @throws DisterError `DISTER_ERR_CONFLICT` if the cluster is full.
  */
-export function assertRoomForMachine(host: Host, machines: Machines): void {
+export function assertRoomForMachine(host: Host, machineCount: number): void {
   const max = host?.clientNodes?.().max;
-  if (max === undefined || presentCount(machines) < max) return;
+  if (max === undefined || machineCount < max) return;
   const advice = "Give the servers more memory or open files, or remove machines";
   throw conflict("belowLimit", `the cluster has reached its limit of ${max} machines. ${advice}`);
-}
-
-function presentCount(machines: Machines): number {
-  return machines.filter(({ lease }) => lease !== undefined).length;
 }

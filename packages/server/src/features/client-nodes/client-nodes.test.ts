@@ -16,7 +16,7 @@ const CLIENT = { id: "00000000000000A0", name: "client", ip: "127.0.0.7", versio
 function server() {
   const clock = new ManualClock();
   const now = { logId: 10, access: NO_ACCESS_CONTROL, ageMs: 30, isStale: false, isBehind: false };
-  const state = { appliedLogId: () => now.logId, access: () => now.access, machines: () => [] };
+  const state = { appliedLogId: () => now.logId, access: () => now.access, machineCount: () => 0 };
   const raft = { leader: "L" as string | null, freshness: () => now };
   const accounts = new Accounts(clock);
   const clients = new ClientNodes({

@@ -26,7 +26,7 @@ interface LastHeartbeat {
 }
 
 interface ClientNodesParts {
-  readonly state: Pick<StateReader, "appliedLogId" | "access" | "machines">;
+  readonly state: Pick<StateReader, "appliedLogId" | "access" | "machineCount">;
   readonly member: { readonly services: { readonly raft: { readonly leader: NodeId | null; freshness(): Freshness } } };
   /** Takes the part of a heartbeat that concerns the node's agent; see `AgentServer`. */
   readonly agents: {
@@ -91,7 +91,7 @@ export class ClientNodes {
     return {
       leader: this.#leader(),
       agent: answer,
-      machineCount: state.machines().length,
+      machineCount: state.machineCount(),
       logId: state.appliedLogId(),
       rulesLogId,
       hasTokens: tokens.size > 0,

@@ -42,7 +42,7 @@ interface NodeTokenParts {
   readonly group: string;
   readonly secrets: GroupSecrets;
   readonly members: () => readonly Member[];
-  readonly state: Pick<StateReader, "access" | "machine" | "machines">;
+  readonly state: Pick<StateReader, "access" | "machine" | "machineCount">;
   readonly host: HostStats | undefined;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
@@ -101,7 +101,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       }
       if (!isNodeToken(secret))
         throw forbidden("a node cannot choose the id of its token. Join with the dister of this release");
-      if (role === "client" && state.machine(name) === undefined) assertRoomForMachine(host, state.machines());
+      if (role === "client" && state.machine(name) === undefined) assertRoomForMachine(host, state.machineCount());
       const token = tokenWith(secret, {
         name: nodeTokenName(name),
         rules: nodeRules(name, services),

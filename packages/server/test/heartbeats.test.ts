@@ -1,5 +1,6 @@
 import { until } from "@dister/testing/internal";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { ClientNodes } from "../src/features/client-nodes/client-nodes.ts";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
@@ -91,4 +92,23 @@ it("in a large cluster, a machine at rest sends only heartbeats, and its results
   const before = await callCount(client, "agent.votes");
   await cluster.leader!.stop();
   await until(async () => (await callCount(client, "agent.votes")) > before, "the new leader has asked too");
+});
+
+it("after 50 client nodes have come and gone, heartbeats count the one machine that runs (S4)", {
+  tags: "slow",
+}, async () => {
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  await startMachines([9]);
+  for (let first = 10; first < 60; first += 10) {
+    const numbers = Array.from({ length: 10 }, (_, at) => first + at);
+    await Promise.all((await startMachines(numbers)).map((client) => client.stop()));
+    const { node, state } = cluster.leader!;
+    const leases = numbers.flatMap((number) => state.machine(`client${number}`)?.lease ?? []);
+    await node.write({ type: "leaseEnd", leases, isExpiry: true });
+  }
+  const heartbeats = vi.spyOn(ClientNodes.prototype, "heartbeat");
+  onTestFinished(() => heartbeats.mockRestore());
+  await until(() => heartbeats.mock.settledResults.at(-2)?.value?.machineCount === 1, "a count of one machine");
+  expect(cluster.leader!.state.machines()).toHaveLength(51);
 });

@@ -1,6 +1,6 @@
 /** What only dister's own packages use. It can change in any release. */
 
-export { roleRevision } from "./access/commands.ts";
+export { REUSABLE_BYTES_MAX, roleRevision } from "./access/commands.ts";
 export { decodeEntry } from "./apply.ts";
 export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";

@@ -25,6 +25,7 @@ import {
   type OwnerUsage,
   onlyReads,
   type StateDigest,
+  type StateSizes,
   type TxnCommand,
 } from "@dister/types/internal";
 import {
@@ -40,6 +41,7 @@ import { encodeStamped } from "./commands.ts";
 import { StateDigests } from "./digest.ts";
 import { listedRanges, rangeOf } from "./keys/key-range.ts";
 import type { PageQuery } from "./keys/key-view.ts";
+import { limitedBytes } from "./services/machines.ts";
 import type { State } from "./state.ts";
 import { applyTxn } from "./txn/apply-txn.ts";
 
@@ -269,6 +271,19 @@ export class StoreReader implements StateReader {
   usage(owner: string | null): OwnerUsage {
     if (owner !== null) checkString("owner", owner, 0);
     return this.state.ledger.usage(owner ?? undefined);
+  }
+
+  /** @internal */
+  sizes(): StateSizes {
+    const { ledger, tokens, machines, services } = this.state;
+    return {
+      total: { ...ledger.total },
+      tokens: { count: tokens.size, bytes: tokens.bytes },
+      machines: { count: machines.rows.size, bytes: limitedBytes(this.state) },
+      services: services
+        .values()
+        .map(({ record, instances, bytes }) => ({ name: record.name, count: instances.size, bytes })),
+    };
   }
 
   /** @internal */

@@ -1,3 +1,4 @@
+import { stateVersionOf } from "@dister/types/internal";
 import { RemovedNodes } from "./access/removed-nodes.ts";
 import { type AccessState, getAccess } from "./access/table.ts";
 import { StoredTokens } from "./access/tokens.ts";
@@ -24,10 +25,13 @@ export interface State extends StateHead, LeasesState, AccessState, HistoryState
 export function emptyState(): State {
   const access: State["access"] = new RowMap();
   const tokens = new StoredTokens();
-  const ledger = new Ledger((owner) => tokens.quotaOf(owner, getAccess({ access }).roles));
+  const ledger = new Ledger(
+    (owner) => tokens.quotaOf(owner, getAccess({ access }).roles),
+    () => quotaMachineCount(state),
+  );
   const leases: State["leases"] = new RowMap();
   const vacatedLeases: State["vacatedLeases"] = new Set();
-  return {
+  const state: State = {
     applied: { index: 0, term: 0 },
     appliedLogId: 0,
     serviceLogId: 0,
@@ -49,4 +53,13 @@ export function emptyState(): State {
     removedNodes: new RemovedNodes(),
     history: new ChangeHistory(),
   };
+  return state;
+}
+
+/** The first state version in which the default quotas grow with the fleet. */
+const FLEET_QUOTAS_VERSION = 6;
+
+/** Machines that are away count, because their instances still use a quota. Otherwise, a fleet could not return after an outage. */
+function quotaMachineCount({ membership, machines }: State): number {
+  return stateVersionOf(membership) < FLEET_QUOTAS_VERSION ? 0 : machines.agentCount;
 }

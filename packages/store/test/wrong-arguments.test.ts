@@ -71,6 +71,7 @@ const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   instance: [{ service: "web", id: "1" }],
   machine: ["vm"],
   machineCount: [],
+  sizes: [],
   machineOfAgent: ["vm"],
   instancesOfAgent: ["vm"],
   servicesNamed: ["web"],

@@ -4,11 +4,13 @@ export type { AccessCommand, OwnerRemoveCommand } from "./access/commands.ts";
 export {
   type Amounts,
   byResource,
+  defaultQuota,
   fullness,
   type OwnerUsage,
   RESOURCE_NAMES,
   RESOURCES,
   type Resource,
+  type StateSizes,
 } from "./access/quotas.ts";
 export {
   type Access,

@@ -178,6 +178,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "TcpPeers#connections": NO_ARGUMENTS,
   "TcpPeers#blockedPorts": NO_ARGUMENTS,
   "TcpPeers#clientNodes": NO_ARGUMENTS,
+  "TcpPeers#fullestAddress": NO_ARGUMENTS,
   "TcpPeers#refuseClients": () => ({ args: [() => false], call: (isRemoved) => a.refuseClients(isRemoved) }),
   "TcpPeers#close": NO_ARGUMENTS,
 };

@@ -54,5 +54,5 @@ export function problemHref({ type, service, address, count, effects }: NodeProb
   const hasServices = effects?.some((effect) => effect.service !== undefined);
   if (hasServices && type !== "memberDown") return hrefOf("services", address === undefined ? {} : { address });
   if (service !== undefined) return hrefOf(`services/${service}`);
-  return hrefOf(type === "quota" ? "usage" : "members");
+  return hrefOf(["quota", "limit"].includes(type) ? "usage" : "members");
 }

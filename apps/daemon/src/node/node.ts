@@ -215,7 +215,10 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   self.setPorts(peers.ports());
   const host = {
     ...hostStats(directory, () => peers.connections()),
-    ...(role !== ROLE.client && { clientNodes: () => peers.clientNodes() }),
+    ...(role !== ROLE.client && {
+      clientNodes: () => peers.clientNodes(),
+      fullestAddress: () => peers.fullestAddress(),
+    }),
     blockedPorts: () => peers.blockedPorts(),
     addresses: () => reachableAddresses(config, machineNetwork),
     certificateEndMs: () => tls?.current.validToMs,

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from "node:v8";
 import { type Clock, DisterError, LIMITS } from "@dister/types";
-import type { AccountUse, NodeResource } from "@dister/types/internal";
+import { type AccountUse, type NodeResource, QUOTA_WARNING_PART } from "@dister/types/internal";
 
 /** The limits of the process from which a node derives the total of each resource. */
 export interface Capacity {
@@ -17,11 +17,14 @@ export type AccountKey = string | { readonly name: string };
 
 /** The one account of all callers that have not shown a valid token. No token can have this name. */
 export const UNKNOWN_CALLER = "(unknown)";
-const ALL_CALLERS = "(all)";
+export const ALL_CALLERS = "(all)";
 
 /** Memory of a connection with its headers and buffers. */
 const CONNECTION_BYTES = 64 * 1024;
-/** What each client node adds to the total of `waitBytes` at its server: enough for the watches of six services. */
+/**
+ * What each client node adds to the total of `waitBytes` at its server. One token can use half of it, which is twice
+ * what a machine needs that asks for 100 names.
+ */
 const CLIENT_NODE_WAIT_BYTES = 96 * 1024;
 /** The maximum number of callers that a report lists for each resource. */
 const REPORTED_MAX = 10;
@@ -69,6 +72,14 @@ export class Accounts {
   /** Returns the total use of each resource, and the callers that use the most of it. */
   report(): AccountUse[] {
     return Object.values(this.budgets).flatMap((budget) => budget.report());
+  }
+
+  /** Returns the totals and the accounts that are nearly used up. Callers without a valid token are left out: anyone can be one. */
+  nearlyFull(): AccountUse[] {
+    const isNear = ({ used, allowed }: AccountUse): boolean => used >= QUOTA_WARNING_PART * allowed;
+    // An account has at most half of a total, so most budgets need no report.
+    const busy = Object.values(this.budgets).filter(({ used, total }) => used >= (QUOTA_WARNING_PART * total) / 2);
+    return busy.flatMap((budget) => budget.report()).filter((use) => use.caller !== UNKNOWN_CALLER && isNear(use));
   }
 }
 

@@ -18,6 +18,10 @@ export interface HostStats {
   connections(): number;
   /** How many client nodes are connected to this node, and how many can be. */
   readonly clientNodes?: () => { readonly count: number; readonly max: number };
+  /** The address with the most client nodes that have one credential, and how many it can have; undefined without client nodes. */
+  readonly fullestAddress?: () =>
+    | { readonly address: string; readonly count: number; readonly max: number }
+    | undefined;
   /** Returns the age of the newest scheduled backup, the interval between backups, and why the last attempt failed; undefined without a schedule. */
   readonly backups?: () =>
     | { readonly ageMs: number; readonly everyMs: number; readonly failure?: string | undefined }

@@ -170,7 +170,15 @@ export class MemberNode {
     const events = { history: this.#events.history, memberEvents: () => this.#events.memberEvents };
     const problems = memberProblemCollector(
       components,
-      { member, peers, discovery, otherClusters, members: asMember.members, api: () => this.#api },
+      {
+        member,
+        peers,
+        discovery,
+        otherClusters,
+        members: asMember.members,
+        accounts: this.accounts,
+        api: () => this.#api,
+      },
       settings,
     );
     this.#problems = problems;

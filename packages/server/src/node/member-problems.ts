@@ -1,8 +1,10 @@
 import { type Member, ROLE } from "@dister/types";
 import type { Finding } from "@dister/types/internal";
+import type { Accounts } from "../dispatch/accounts.ts";
 import { clientLimitProblems } from "../features/client-nodes/client-limit.ts";
 import { fullestOwners } from "../features/owners/fullest-owners.ts";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
+import { accountProblems } from "../features/problems/limit-problems.ts";
 import {
   hostProblems,
   loopbackProblems,
@@ -15,6 +17,7 @@ import type { ClusterParts, MemberApi } from "./member-api.ts";
 import type { MemberSettings, NodeComponents } from "./node-components.ts";
 
 interface ProblemSources extends Pick<ClusterParts, "member" | "peers" | "discovery" | "otherClusters"> {
+  readonly accounts: Pick<Accounts, "nearlyFull">;
   readonly members: () => readonly Member[];
   /** A function, because the API is assembled after the collector. */
   readonly api: () => MemberApi;
@@ -23,7 +26,7 @@ interface ProblemSources extends Pick<ClusterParts, "member" | "peers" | "discov
 /** Connects the list of problems to each part of a member that can find one. */
 export function memberProblemCollector(
   { self, state, transport, host, clock }: NodeComponents,
-  { member, peers, discovery, otherClusters, members, api }: ProblemSources,
+  { member, peers, discovery, otherClusters, members, accounts, api }: ProblemSources,
   options: MemberSettings,
 ): ProblemCollector {
   const own = (): Finding[] => {
@@ -38,6 +41,7 @@ export function memberProblemCollector(
       ...nameProblems(self.info().name, member.current?.membership.keptName),
       ...scanProblems(discovery.partlyScanned),
       ...(self.role === ROLE.server ? clientLimitProblems(host, state.machineCount()) : []),
+      ...accountProblems(accounts.nearlyFull()),
       ...hostProblems(host, clock.wallMs()),
       ...(member.current?.health.problems ?? []),
       ...api().agents.own.problems,
@@ -52,6 +56,7 @@ export function memberProblemCollector(
     stateBytes: state.stateBytes(),
     stateBytesMax: options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
     owners: fullestOwners(state),
+    sizes: state.sizes(),
     // A stale state is left out, because it would raise alerts for services that have recovered.
     ...(member.isRemoved || member.freshness.isStale
       ? { services: [], machines: [] }

@@ -40,7 +40,7 @@ import { invitedName } from "./tokens.ts";
 type Context = ApplyContext<AccessState>;
 
 /** Joins through a reusable invitation stop at this size of all tokens, so that room remains for administrators' tokens. */
-const REUSABLE_BYTES_MAX = 0.75 * LIMITS.tokensBytesMax;
+export const REUSABLE_BYTES_MAX: number = 0.75 * LIMITS.tokensBytesMax;
 
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
   tokenAdd: {

@@ -3,6 +3,7 @@ import type { KvRecord } from "@dister/types";
 import {
   type Amounts,
   byResource,
+  defaultQuota,
   type OwnerUsage,
   RESOURCE_NAMES,
   RESOURCES,
@@ -29,7 +30,6 @@ export type Tally = Pick<Ledger, "add">;
 type Overrides = (owner: string) => Partial<Amounts> | undefined;
 
 const NOTHING: Amounts = byResource(() => 0);
-const DEFAULT_QUOTA: Amounts = byResource((resource) => RESOURCES[resource].quota);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
 /**
@@ -43,8 +43,11 @@ export class Ledger {
   readonly #total = { ...NOTHING };
   /** Returns the resource limits that are configured for an owner (a token name), and that replace the default limits. */
   readonly #overrides: Overrides;
+  /** Returns the number of machines with which the default limits grow. */
+  readonly #machineCount: () => number;
 
-  constructor(overrides: Overrides = () => undefined) {
+  constructor(overrides: Overrides = () => undefined, machineCount: () => number = () => 0) {
+    this.#machineCount = machineCount;
     this.#overrides = overrides;
   }
 
@@ -58,7 +61,10 @@ export class Ledger {
 
   quota(owner: Owner, resource: Resource): number {
     if (owner === undefined) return TOTALS[resource];
-    return Math.min(this.#overrides(owner)?.[resource] ?? DEFAULT_QUOTA[resource], TOTALS[resource]);
+    return Math.min(
+      this.#overrides(owner)?.[resource] ?? defaultQuota(resource, this.#machineCount()),
+      TOTALS[resource],
+    );
   }
 
   /** Whether a token or a role of an owner names a resource in its quota. */

@@ -18,7 +18,7 @@ import { Demand } from "../core/ledger.ts";
 import { addLease, countLease, endLeases, type LeasesState } from "../leases/lease-changes.ts";
 import { changeInstances, deleteInstances } from "../services/apply-services.ts";
 import { putMachine, removeMachine, takeAddress, updateDrains, updatePresence } from "../services/machine-changes.ts";
-import { machineBytes } from "../services/machines.ts";
+import { limitedBytes, machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
 import { MOVED_CHECKS_VERSION, movedCheck } from "./moved-checks.ts";
 import { renameMachine } from "./rename.ts";
@@ -230,7 +230,7 @@ function set({ name, address, meta, consul }: Omit<MachineSetCommand, "type">, c
   };
   // All machines together are limited to the size of one service, because a client node receives them in a single reply.
   const addedBytes = machineBytes(machine) - (old === undefined ? 0 : machineBytes(old));
-  const bytes = state.machines.bytes + addedBytes;
+  const bytes = limitedBytes(state) + addedBytes;
   const allowed = LIMITS.serviceBytesMax;
   if (addedBytes > 0 && bytes > allowed)
     throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "machines", bytes, allowed });

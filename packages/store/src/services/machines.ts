@@ -1,7 +1,7 @@
 import { compareText, SortedList } from "@dister/model/collections";
 import { machineKeyOf, machineKeys } from "@dister/model/services";
-import type { LeaseId } from "@dister/types";
-import type { InstanceSpec, Machine } from "@dister/types/internal";
+import type { LeaseId, Membership } from "@dister/types";
+import { type InstanceSpec, type Machine, stateVersionOf } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
@@ -17,6 +17,21 @@ export function machineBytes({ meta, consul }: Pick<Machine, "meta" | "consul">)
   const entries = [...Object.entries(meta), ...Object.entries(consul?.taggedAddresses ?? {})];
   const bytes = MACHINE_BYTES + textBytes(consul?.id ?? "");
   return entries.reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), bytes);
+}
+
+/** The first state version in which only the metadata of a machine with an agent counts toward the size of all machines. */
+const METADATA_ONLY_VERSION = 6;
+
+/** Returns the size of all machines, as its limit counts it. The number of agents has a limit of its own. */
+export function limitedBytes({
+  machines,
+  membership,
+}: {
+  machines: Machines;
+  membership: Membership | undefined;
+}): number {
+  const agentCount = stateVersionOf(membership) < METADATA_ONLY_VERSION ? 0 : machines.agentCount;
+  return machines.bytes - agentCount * MACHINE_BYTES;
 }
 
 /** Stores all machines, indexed by name (ignoring case), by agent, by lease, and by address. */

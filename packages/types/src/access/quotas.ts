@@ -5,7 +5,7 @@ import { LIMITS } from "../base/limits.ts";
  *
  * `quota` is the default limit for one owner, and `total` the limit for all owners together. Only the total applies to records
  * without an owner. `atQuota` says what happens to a write beyond the quota: it is refused, or it evicts the owner's oldest
- * records.
+ * records. `perMachine` makes the default grow in a large fleet, whose machines may all share one token; see {@link defaultQuota}.
  * @see docs/formats/command.md, "Quotas"
  */
 export const RESOURCES = Object.freeze({
@@ -14,14 +14,16 @@ export const RESOURCES = Object.freeze({
     what: "bytes of keys, services, leases, and locks",
     atQuota: "refuse",
     quota: LIMITS.ownerBytesMax,
+    perMachine: 16 * 1024,
     total: Number.MAX_SAFE_INTEGER,
   },
-  leases: { what: "leases", atQuota: "refuse", quota: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
+  leases: { what: "leases", atQuota: "refuse", quota: LIMITS.ownerLeasesMax, perMachine: 5, total: LIMITS.leasesMax },
   claims: { what: "claims for locks", atQuota: "refuse", quota: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
   requestBytes: {
     what: "bytes of request ids and results",
     atQuota: "refuse",
     quota: LIMITS.ownerRequestBytesMax,
+    perMachine: 4 * 1024,
     total: LIMITS.requestBytesMax,
   },
   versions: { what: "earlier versions", atQuota: "evict", quota: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
@@ -35,6 +37,7 @@ export const RESOURCES = Object.freeze({
     what: "runs of checks per minute",
     atQuota: "refuse",
     quota: LIMITS.ownerProbesMax,
+    perMachine: 200,
     total: Number.MAX_SAFE_INTEGER,
   },
 });
@@ -55,6 +58,22 @@ export interface OwnerUsage {
   readonly used: Amounts;
   /** The quota of the owner. */
   readonly quota: Amounts;
+}
+
+/** How much a state holds of what a limit of the whole cluster bounds. */
+export interface StateSizes {
+  /** What all owners use together. */
+  readonly total: Amounts;
+  readonly tokens: { readonly count: number; readonly bytes: number };
+  readonly machines: { readonly count: number; readonly bytes: number };
+  /** The instances of each service, and the size of their definitions. */
+  readonly services: readonly { readonly name: string; readonly count: number; readonly bytes: number }[];
+}
+
+/** Returns the quota of an owner whose tokens and roles name none, in a cluster with this many machines. */
+export function defaultQuota(resource: Resource, machineCount: number): number {
+  const { quota, perMachine = 0 }: { quota: number; perMachine?: number } = RESOURCES[resource];
+  return Math.max(quota, machineCount * perMachine);
 }
 
 /** Returns an object with a value for each resource. */

@@ -14,6 +14,8 @@ export const NODE_PROBLEMS = Object.freeze({
   stateFull: "warning",
   /** An owner uses at least 80 % of its quota. */
   quota: "warning",
+  /** The cluster uses at least 80 % of a limit: of its state, leases, locks, request ids, tokens, or records of machines, or of one service. */
+  limit: "warning",
   /** Members on different machines have the same name. */
   sameName: "warning",
   /** A cluster of more than one server stops if one more voter fails: it has two voters, or too many are down or damaged. */
@@ -50,8 +52,10 @@ export const NODE_PROBLEMS = Object.freeze({
   scan: "warning",
   /** A node reaches the raft port (4166) of another node, but not its repl port (4167). */
   blockedPort: "warning",
-  /** The cluster has at least 80 % of the client nodes that the memory and the open files of a server allow. */
+  /** The cluster has at least 80 % of the client nodes that the memory and the open files of a server allow. Or one address has 80 % of its share of them. */
   clientLimit: "warning",
+  /** One token, or all callers together, use at least 80 % of the memory or the lasting connections that a member allows them. */
+  account: "warning",
   /** A member's log is under repair. Its alert fires at once. */
   damagedLog: "warning",
   /** A member's disk has less than 1 GiB and less than 10 % free. */
@@ -104,5 +108,5 @@ export interface Finding {
   readonly advice: string;
 }
 
-/** The used fraction of a quota from which it is a problem. */
+/** The used fraction of a quota, or of another limit, from which it is a problem. */
 export const QUOTA_WARNING_PART = 0.8;

@@ -205,11 +205,15 @@ export const LIMITS = Object.freeze({
    * total is at most an eighth of the heap. Resource: `callBytes`.
    */
   callBytesMax: 192 * MIB,
-  /** Memory of watches and of requests that wait. A node's total is at most an eighth of the heap. Resource: `waitBytes`. */
+  /**
+   * Memory of watches and of requests that wait. A node's total is at most an eighth of the heap. Each client node adds 96 KiB to
+   * the total of its server, so one token that all machines share has room for seven blocking queries on each. Resource:
+   * `waitBytes`.
+   */
   waitBytesMax: 512 * MIB,
   /**
-   * Memory for renewals of leases and reports of checks. It holds fewer of these calls than `peerCallsMax`. A node's total is at
-   * most a sixteenth of the heap. Resource: `renewalBytes`.
+   * Memory for renewals of leases and reports of checks. It holds about 7,000 of these calls at a time, which is fewer than
+   * `peerCallsMax`. A node's total is at most a sixteenth of the heap. Resource: `renewalBytes`.
    */
   renewalBytesMax: 48 * MIB,
   /**
@@ -228,13 +232,13 @@ export const LIMITS = Object.freeze({
 
   /**
    * Default limit on the size of one owner's keys, services, leases, and locks: about 170,000 small keys, or 30,000 instances.
-   * Together with the owner's other limits, it fits into a heap of 256 MB. Beyond the limit, the error is `DISTER_ERR_QUOTA`.
-   * Resource: `bytes`.
+   * Together with the owner's other limits, it fits into a heap of 256 MB. From 3,072 machines on, it is 16 KiB for each machine,
+   * which is about eight instances. Beyond the limit, the error is `DISTER_ERR_QUOTA`. Resource: `bytes`.
    */
   ownerBytesMax: 48 * MIB,
   /**
-   * Default limit on one owner's leases, including sessions of Consul: a tenth of the total. Beyond the limit, the error is
-   * `DISTER_ERR_QUOTA`. Resource: `leases`.
+   * Default limit on one owner's leases, including sessions of Consul: a tenth of the total. From 2,000 machines on, it is five
+   * for each machine. Beyond the limit, the error is `DISTER_ERR_QUOTA`. Resource: `leases`.
    */
   ownerLeasesMax: 10_000,
   /**
@@ -243,14 +247,15 @@ export const LIMITS = Object.freeze({
    */
   ownerClaimsMax: 10_000,
   /**
-   * Default limit on one owner's part of `requestBytesMax`: about 40,000 writes with an `Idempotency-Key`.
-   * Beyond the limit, the owner loses its ids that are older than a minute. If it has none, the error is `DISTER_ERR_QUOTA`,
-   * with `Retry-After`. Resource: `requestBytes`.
+   * Default limit on one owner's part of `requestBytesMax`: about 40,000 writes with an `Idempotency-Key`. From 4,096 machines
+   * on, it is 4 KiB, or ten writes, for each machine. Beyond the limit, the owner loses its ids that are older than a minute. If
+   * it has none, the error is `DISTER_ERR_QUOTA`, with `Retry-After`. Resource: `requestBytes`.
    */
   ownerRequestBytesMax: 16 * MIB,
   /**
    * Default limit on how often one owner's checks run per minute, without `ttl` checks: enough for 10,000 instances at the
-   * default interval. Beyond the limit, the error is `DISTER_ERR_QUOTA`. Resource: `probes`.
+   * default interval. From 1,500 machines on, it is 200 for each machine, which is six instances. Beyond the limit, the error is
+   * `DISTER_ERR_QUOTA`. Resource: `probes`.
    */
   ownerProbesMax: 300_000,
   /**
@@ -277,11 +282,14 @@ export const LIMITS = Object.freeze({
   leaseKeysMax: 10_000,
   /** Number of claims for one lock: its holder and those that wait. Beyond the limit, the error is `DISTER_ERR_BUSY`. */
   claimsPerLockMax: 1_000,
-  /** Number of instances of one service. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  /**
+   * Number of instances of one service: one on each machine of the largest fleet. Beyond the limit, the error is
+   * `DISTER_ERR_INVALID`.
+   */
   serviceInstancesMax: 10_000,
   /**
-   * Size of all instance definitions of one service, as JSON in UTF-8. The service must fit into one message. Beyond the limit,
-   * the error is `DISTER_ERR_TOO_LARGE`.
+   * Size of all instance definitions of one service, as JSON in UTF-8. The service must fit into one message. That leaves 730
+   * bytes for each of 10,000 instances. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
    */
   serviceBytesMax: 7 * MIB,
   /**
@@ -302,7 +310,10 @@ export const LIMITS = Object.freeze({
 
   // Table: The cluster
 
-  /** Number of leases of all owners together. Beyond the limit, the error is `DISTER_ERR_BUSY`. Metric: `dister_owner_used`. */
+  /**
+   * Number of leases of all owners together: ten for each machine of the largest fleet. Beyond the limit, the error is
+   * `DISTER_ERR_BUSY`. Metric: `dister_owner_used`.
+   */
   leasesMax: 100_000,
   /**
    * Number of claims for all locks together: held, awaited, and delayed ones. Beyond the limit, the error is `DISTER_ERR_BUSY`.
@@ -347,8 +358,9 @@ export const LIMITS = Object.freeze({
    */
   changesRetainedBytesMax: 32 * MIB,
   /**
-   * Stored size of all tokens. The token of a node with four services takes about 250 bytes. Joins with a reusable invitation stop
-   * at three quarters, so that room remains for administrators. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
+   * Stored size of all tokens. The token of a node with four services takes about 250 bytes. Joins with a reusable invitation
+   * stop at three quarters, or about 25,000 machines, so that room remains for administrators. A machine that is gone keeps its
+   * token until `dister node rm`. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
    */
   tokensBytesMax: 8 * MIB,
   /**
@@ -474,8 +486,9 @@ export const LIMITS = Object.freeze({
    */
   peerConnectionsMax: 512,
   /**
-   * Number of incoming connections from one address (for IPv6, one /64 network), and again of client nodes at one address. It leaves
-   * room for all members behind one address. Beyond the limit, a new connection is closed.
+   * Number of incoming connections from one address (for IPv6, one /64 network). It leaves room for all members behind one
+   * address. As many client nodes can share an address and a secret or certificate, or a fifth of those that the server accepts
+   * if that is more. Beyond the limit, a new connection is closed.
    */
   peerConnectionsPerAddressMax: 256,
   /**

@@ -1,4 +1,4 @@
-import type { OwnerUsage } from "../access/quotas.ts";
+import type { OwnerUsage, StateSizes } from "../access/quotas.ts";
 import type { Access, CertifiedNode } from "../access/records.ts";
 import type { LeaseId, LogId } from "../base/ids.ts";
 import type { Membership } from "../cluster/membership.ts";
@@ -249,6 +249,8 @@ export interface StateReader {
   owners(): (string | null)[];
   /** @internal */
   usage(owner: string | null): OwnerUsage;
+  /** @internal */
+  sizes(): StateSizes;
 
   /**
    * Returns the outcome of a request that the state machine refused without storing its request id. Because the id is not stored,

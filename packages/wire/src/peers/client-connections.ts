@@ -12,6 +12,8 @@ import { SilentClients } from "./silent-clients.ts";
 const TURN_FRAMES = 128;
 /** What each connection adds to the shared budget for memory: enough for the open calls of a dozen watches. */
 const CONNECTION_BYTES = 64 * 1024;
+/** The part of the places that one source can take. So much is free in a cluster that does not warn of its size. */
+const SOURCE_PART = 0.2;
 
 /**
  * Limits the resources that connections from client nodes use. Client nodes are the least trusted peers, so they all share one
@@ -24,7 +26,10 @@ export class ClientConnections {
   isRemoved: (subject: string) => boolean = () => false;
   readonly #logger: Logger;
   readonly #silent: SilentClients;
-  /** The number of connections from each IPv4 address or IPv6 network. */
+  /**
+   * The number of connections from each source: an IPv4 address or IPv6 network, with the subject of a certificate. One machine thus
+   * cannot take all places, while any number of machines with their own certificates can share the address of a NAT.
+   */
   readonly #countBySource = new Map<string, number>();
   /**
    * The memory that each connection held when it was last measured. Any growth triggers a new measurement, so this is an upper
@@ -47,6 +52,16 @@ export class ClientConnections {
     return this.#bytes.size;
   }
 
+  get fullestAddress(): { address: string; count: number; max: number } | undefined {
+    let [source, count] = ["", 0];
+    for (const entry of this.#countBySource) if (entry[1] > count) [source, count] = entry;
+    return count === 0 ? undefined : { address: source.split(" ", 1)[0]!, count, max: this.#perSourceMax };
+  }
+
+  get #perSourceMax(): number {
+    return Math.max(LIMITS.peerConnectionsPerAddressMax, Math.floor(SOURCE_PART * this.max));
+  }
+
   /** The open connections of removed client nodes. */
   get removed(): Connection[] {
     return [...this.#bytes.keys()].filter(({ certificateSubject }) => this.isRemoved(certificateSubject));
@@ -58,11 +73,10 @@ export class ClientConnections {
    */
   refusalOf(address: string, subject: string): string | undefined {
     if (this.isRemoved(subject)) return REMOVED_REFUSAL;
-    const perAddressMax = LIMITS.peerConnectionsPerAddressMax;
     if (this.count >= this.max)
       return `it has reached its limit of ${this.max} client nodes. Give the servers more memory or open files, or remove machines`;
-    if ((this.#countBySource.get(sourceOf(address)) ?? 0) < perAddressMax) return undefined;
-    return `it has reached its limit of ${perAddressMax} client nodes at one address. Let the machines connect from their own addresses`;
+    if ((this.#countBySource.get(sourceKey(address, subject)) ?? 0) < this.#perSourceMax) return undefined;
+    return `it has reached its limit of ${this.#perSourceMax} client nodes at one address. Give each machine its own certificate, or its own address`;
   }
 
   /**
@@ -71,7 +85,7 @@ export class ClientConnections {
    * @param handler - for a call, returns a promise that resolves when the call is answered.
    */
   listen(connection: Connection, handler: (frame: Frame) => Promise<void> | undefined): void {
-    const source = sourceOf(connection.remoteAddress);
+    const source = sourceKey(connection.remoteAddress, connection.certificateSubject);
     this.#bytes.set(connection, 0);
     this.#countAt(source, 1);
     connection.onClose(() => {
@@ -124,4 +138,8 @@ export class ClientConnections {
     this.#bytesTotal += heldBytes - this.#bytes.get(connection)!;
     this.#bytes.set(connection, heldBytes);
   }
+}
+
+function sourceKey(address: string, subject: string): string {
+  return `${sourceOf(address)} ${subject}`;
 }

@@ -337,6 +337,14 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   /**
+   * The address with the most client nodes that have one credential, and how many it can have; undefined without client nodes.
+   * @internal
+   */
+  fullestAddress(): { address: string; count: number; max: number } | undefined {
+    return this.#clients.fullestAddress;
+  }
+
+  /**
    * Refuses the client nodes for whose certificate `isRemoved` is true, and ends their open connections. Call it again whenever
    * more client nodes are removed.
    * @param isRemoved - gets the subject of a certificate, as Node.js formats it.

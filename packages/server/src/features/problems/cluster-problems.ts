@@ -12,11 +12,13 @@ import {
   type PublicMachine,
   QUOTA_WARNING_PART,
   SEVERITIES,
+  type StateSizes,
 } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
 import { withCauses } from "./causes.ts";
 import { instanceHealthOf } from "./instance-health.ts";
+import { limitProblems } from "./limit-problems.ts";
 import { NAMES_MAX, namesText } from "./names.ts";
 import { spareVoterProblems, type VoterFacts } from "./quorum.ts";
 
@@ -30,6 +32,7 @@ export interface ClusterFacts extends VoterFacts {
   readonly stateBytes: number;
   readonly stateBytesMax: number;
   readonly owners: readonly OwnerUsage[];
+  readonly sizes?: StateSizes;
   readonly services: readonly Service[];
   readonly machines: readonly PublicMachine[];
 }
@@ -45,6 +48,7 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
     ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.instances.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
     ...quotaProblems(owners),
+    ...(facts.sizes === undefined ? [] : limitProblems(facts.sizes, facts.stateBytesMax)),
   ];
   return withCauses(faults, worstServiceProblems(services), { ...facts, services });
 }
@@ -118,7 +122,8 @@ function stateProblems({ stateBytes, stateBytesMax }: ClusterFacts): Finding[] {
 function quotaProblems(owners: readonly OwnerUsage[]): Finding[] {
   const full = owners.filter((usage) => fullness(usage) >= QUOTA_WARNING_PART);
   const nameOf = ({ owner }: OwnerUsage): string => owner ?? "records without an owner";
-  const advice = "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that.";
+  const advice =
+    "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that, or raise the quota.";
   if (full.length <= NAMES_MAX) {
     return full.map((usage) => {
       const title = `The quota of ${nameOf(usage)} is ${Math.floor(100 * fullness(usage))} % full`;

@@ -67,7 +67,7 @@ async function main(): Promise<void> {
   let running = await opening;
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
-  letYoungHeapGrow();
+  letYoungHeapGrow(() => clientCountOf(running));
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.
@@ -91,6 +91,10 @@ function reportLostOutput(): void {
     process.stderr.write(`disterd: cannot write the output: ${message}\n`);
     process.once("beforeExit", () => (process.exitCode ||= EXIT.outputLost));
   });
+}
+
+function clientCountOf({ node }: RunningNode): number {
+  return "components" in node ? (node.components.host?.clientNodes?.().count ?? 0) : 0;
 }
 
 /** Moves the data aside and starts a new member. */

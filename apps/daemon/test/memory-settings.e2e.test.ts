@@ -42,7 +42,7 @@ function printSize() {
 keepHeapSmall({ growthPercent: 50 });
 shrinkHeap();
 printSize();
-letYoungHeapGrow();
+letYoungHeapGrow(() => Number(process.argv[1]));
 const kept = [];
 for (let turn = 0; turn < 2_000; turn++) {
   kept.push(Array.from({ length: 1_000 }, (_, at) => ({ at })));
@@ -51,10 +51,14 @@ for (let turn = 0; turn < 2_000; turn++) {
 printSize();
 `;
 
-test("under load, the young generation of the heap grows to 4 MiB, and no further", async () => {
-  const args = ["--input-type=module", "--eval", LOADED];
+test.each([
+  { clients: 0, mib: 4 },
+  { clients: 250, mib: 4 },
+  { clients: 650, mib: 8 },
+])("under load and with $clients client nodes, the young generation grows to $mib MiB, and no further", async (row) => {
+  const args = ["--input-type=module", "--eval", LOADED, String(row.clients)];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
-  expect(stdout).toBe("1\n4\n");
+  expect(stdout).toBe(`1\n${row.mib}\n`);
 });
 
 /** Drops 128 MiB of buffers, one MiB in each turn, and prints the most MiB that they have occupied. */

@@ -3,6 +3,11 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 
 /** The young generation doubles while it is smaller than this, and so reaches 4 MiB. */
 const YOUNG_GROWS_BELOW_BYTES = 3 * 1024 * 1024;
+/**
+ * The room in the young generation for each connected client node. A heartbeat is held for a second. If two collections fall into that
+ * time, its objects move to the old generation, and a fleet at rest causes a full collection every half minute.
+ */
+const YOUNG_BYTES_PER_CLIENT = 10 * 1024;
 
 export interface HeapSettings {
   /** How much the heap can grow between two full collections. */
@@ -29,11 +34,13 @@ export function keepHeapSmall({ growthPercent }: HeapSettings): void {
  * Lets the young generation of the heap grow to 4 MiB under load, after {@link keepHeapSmall}. Otherwise it stays at 1 MiB once the
  * process has been idle, which is too small for the objects of concurrent requests. V8 reads its own limit only at its start, so
  * this function decides after each collection. One long turn of the event loop can therefore exceed the size.
+ * @param clientCount - returns the number of connected client nodes. Beyond about 300, the young generation grows further.
  */
-export function letYoungHeapGrow(): void {
+export function letYoungHeapGrow(clientCount: () => number): void {
   new PerformanceObserver(() => {
     const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")!;
-    const canGrow = young.space_used_size + young.space_available_size < YOUNG_GROWS_BELOW_BYTES;
+    const wantedBytes = Math.max(YOUNG_GROWS_BELOW_BYTES, clientCount() * YOUNG_BYTES_PER_CLIENT);
+    const canGrow = young.space_used_size + young.space_available_size < wantedBytes;
     setFlagsFromString(`--semi-space-growth-factor=${canGrow ? 2 : 1}`);
   }).observe({ type: "gc" });
 }

@@ -1,5 +1,6 @@
 import { DisterError, ERRORS, type ErrorCode, type ErrorDetails, isDisterError } from "@dister/types";
 import { invalidArgument } from "@dister/types/internal/arguments";
+import { asBuffer } from "@dister/types/internal/platform";
 import { allocateFrame, encodeFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
 
@@ -26,7 +27,7 @@ export function encodeCall(correlation: number, method: string, body: Uint8Array
 /** Decodes the body of a call frame; the returned body is a view. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeCall(bytes: Uint8Array): { readonly method: string; readonly body: Uint8Array } {
   const end = 1 + (bytes[0] ?? 0);
-  const method = Buffer.from(bytes.subarray(1, end)).toString("latin1");
+  const method = asBuffer(bytes).toString("latin1", 1, end);
   if (end > bytes.length || !METHOD.test(method)) throw badMessage("a call has no valid method");
   return { method, body: bytes.subarray(end) };
 }

@@ -17,15 +17,18 @@ import { assertDefaultScope } from "./base/known-fields.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import type { ConsulCall } from "./calls/call.ts";
 import { Catalog } from "./calls/catalog.ts";
+import { ChangeIndexes } from "./calls/change-indexes.ts";
 import { type OwnResultComponents, OwnResults } from "./calls/own-results.ts";
 import { assertPathName } from "./calls/path-name.ts";
 import type { Routes } from "./calls/route.ts";
+import { Sessions } from "./calls/sessions.ts";
 import { kvRoutes } from "./kv/kv-routes.ts";
 import { sessionRoutes } from "./kv/session-routes.ts";
 import { briefingRoutes } from "./outage/briefing.ts";
 import { confirmationRoutes } from "./outage/confirmation.ts";
 import { agentHealthRoutes } from "./services/agent-health-routes.ts";
 import { agentRoutes } from "./services/agent-routes.ts";
+import { CatalogChanges } from "./services/catalog-changes.ts";
 import { catalogReads } from "./services/catalog-reads.ts";
 import { catalogRoutes } from "./services/catalog-routes.ts";
 import { type Daemon, daemonRoutes } from "./services/daemon-routes.ts";
@@ -76,14 +79,14 @@ export class ConsulApi implements HttpAdapter {
   constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false }: ConsulOptions = {}) {
     const { backend, daemon } = components;
     this.#components = components;
-    this.#queries = new BlockingQueries(components);
-    this.#catalog = new Catalog(components.backend, datacenter);
-    const parts = {
-      backend,
-      catalog: this.#catalog,
-      indexes: this.#queries.indexes,
-      ownResults: new OwnResults(components),
-    };
+    // The catalog listens first, so that its indexes are up to date when the queries hear of a change.
+    const catalog = new Catalog(backend, datacenter);
+    const indexes = new ChangeIndexes(backend.state, catalog);
+    const sessions = new Sessions(backend);
+    const sources = [sessions, new CatalogChanges(backend.state, catalog)];
+    this.#catalog = catalog;
+    this.#queries = new BlockingQueries({ ...components, indexes, sources });
+    const parts = { backend, catalog, indexes, sessions, ownResults: new OwnResults(components) };
     const registrar = new Registrar(parts);
     for (const routesOf of [
       statusRoutes,
@@ -105,6 +108,11 @@ export class ConsulApi implements HttpAdapter {
         if (legacyGet && LEGACY_GET.test(path)) methods.set("GET", handler);
       }
     }
+  }
+
+  /** All routes, such as `GET kv/`. */
+  get routes(): string[] {
+    return [...this.#handlers].flatMap(([path, methods]) => [...methods.keys()].map((method) => `${method} ${path}`));
   }
 
   async handle(request: AdapterRequest): Promise<AdapterReply> {
@@ -139,7 +147,7 @@ export class ConsulApi implements HttpAdapter {
         joinAgent,
       };
       const result = await handler(call);
-      const reply = "targets" in result ? await this.#queries.answer(result, call, request) : result;
+      const reply = "target" in result ? await this.#queries.answer(result, call, request) : result;
       access.end("ok");
       return reply;
     } catch (error) {

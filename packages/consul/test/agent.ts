@@ -89,6 +89,10 @@ export class Agent {
     return outcome!;
   }
 
+  get routes(): string[] {
+    return this.#api.routes;
+  }
+
   /** @param line - such as `GET kv/a`. */
   async call(
     line: string,
@@ -97,7 +101,8 @@ export class Agent {
       signal = new AbortController().signal,
       address = "127.0.0.1",
       accept,
-    }: { signal?: AbortSignal; address?: string; accept?: string } = {},
+      onTurn,
+    }: { signal?: AbortSignal; address?: string; accept?: string; onTurn?: () => void } = {},
   ) {
     const [method, path] = line.split(" ") as [string, string];
     const sent = Buffer.isBuffer(given)
@@ -114,7 +119,7 @@ export class Agent {
       admit: () => undefined,
       hold: () => undefined,
       joinAgent: this.joinAgent,
-      turn: async () => undefined,
+      turn: async () => onTurn?.(),
     });
     const bytes = Buffer.from(body instanceof Uint8Array ? body : [...body].join(""));
     return { status, headers, bodyKey, bytes, text: bytes.toString(), index: Number(headers["X-Consul-Index"]) };

@@ -25,10 +25,10 @@ test.each<[string, (keyof typeof CHANGES)[]]>([
   ["kv/t/?recurse", ["key", "deletion"]],
   ["health/service/web?", ["instance", "last instance", "health", "own node"]],
   ["health/service/db?", ["other service"]],
-  ["catalog/service/web?", ["instance", "last instance", "own node"]],
-  ["catalog/services?", ["instance", "last instance", "other service", "own node", "other node"]],
-  ["catalog/nodes?", ["own node", "other node"]],
-  ["health/state/any?", ["instance", "last instance", "other service", "health", "own node", "other node"]],
+  ["catalog/service/web?", ["instance", "last instance"]],
+  ["catalog/services?", ["instance", "last instance", "other service"]],
+  ["catalog/nodes?", ["other node"]],
+  ["health/state/any?", ["health", "own node", "other node"]],
   ["session/list?", ["session"]],
 ])("a query for %s ends early only for its own changes", async (path, expected) => {
   const woken: string[] = [];

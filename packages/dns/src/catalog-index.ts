@@ -1,34 +1,38 @@
-import { CatalogNodes, NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { compareText } from "@dister/model/collections";
+import { type CatalogNode, CatalogNodes, NODE_CHECKS_SERVICE, nodeNameOf } from "@dister/model/consul-catalog";
 import { ServiceCache, ServiceIndex } from "@dister/model/services";
-import type { Service } from "@dister/types";
-import type { Backend } from "@dister/types/internal";
-import { canBeAnswer, Endpoints } from "./endpoints.ts";
+import type { Member, Service, ServiceInstance } from "@dister/types";
+import type { Backend, ServiceChange } from "@dister/types/internal";
+import { canBeAnswer, dependsOnNode, Endpoints } from "./endpoints.ts";
 import { hostOf } from "./host.ts";
+import { MachineIndex, namesAbove } from "./machine-index.ts";
 import type { DnsCatalog } from "./zone-options.ts";
 
-/** Finds services, endpoints, and nodes in the state of one catalog, and follows its changes. */
+/**
+ * Finds services, endpoints, and nodes in the state of one catalog, and follows its changes. A change of a node updates only the
+ * endpoints at that node.
+ */
 export class CatalogIndex {
-  readonly #source: Pick<Backend, "members"> & Pick<DnsCatalog, "state">;
+  readonly #members: Backend["members"];
   readonly #services: ServiceIndex;
+  readonly #nodes: CatalogNodes;
+  readonly #machines: MachineIndex;
   readonly #endpoints = new ServiceCache<Endpoints>(({ size }) => size);
   readonly #stopListening: readonly (() => void)[];
-  #nodes: CatalogNodes | undefined;
-  /** The names above those of `#nodes`. They are collected at the first question for a missing node. */
-  #aboveNodes: ReadonlySet<string> | undefined;
+  /** The members that the cached endpoints reflect. No event reports their changes on a client node. */
+  #knownMembers: readonly Member[] = [];
 
   constructor(state: DnsCatalog["state"], members: Backend["members"]) {
-    this.#source = { state, members };
-    this.#services = new ServiceIndex(state, (name, instance) =>
-      name === NODE_CHECKS_SERVICE || !canBeAnswer(instance)
-        ? []
-        : [`name ${name.toLowerCase()}`, `address ${hostOf(instance.host ?? "")?.hex}`],
-    );
+    this.#members = members;
+    // These three listen first, so that they are up to date when the listeners below read them.
+    this.#services = new ServiceIndex(state, keysOf);
+    this.#nodes = new CatalogNodes(state, members);
+    this.#machines = new MachineIndex(state);
     this.#stopListening = [
       state.onReset(() => this.#endpoints.clear()),
+      state.onMachineChange(({ machine, previous }) => this.#nodeChanged((machine ?? previous)!.name)),
       state.onChange((event) => {
-        if (event.type !== "service") return;
-        if (event.service === null) this.#endpoints.delete(event.name);
-        else this.#endpoints.changed(event);
+        if (event.type === "service") this.#serviceChanged(event);
       }),
     ];
   }
@@ -46,47 +50,75 @@ export class CatalogIndex {
   }
 
   endpointsOf(service: Service): Endpoints {
-    const nodes = this.nodes();
+    this.#followMembers();
     return this.#endpoints.use(service, "", (last, changes) => {
-      const endpoints = last ?? new Endpoints(nodes);
+      const endpoints = last ?? new Endpoints(this.#nodes);
       endpoints.update(service, changes);
       return endpoints;
     });
   }
 
   servers(): Endpoints {
-    const nodes = this.nodes();
-    const endpoints = new Endpoints(nodes);
-    endpoints.update(nodes.servers(), undefined);
+    const endpoints = new Endpoints(this.#nodes);
+    endpoints.update(this.#nodes.servers(), undefined);
     return endpoints;
   }
 
-  nodes(): CatalogNodes {
-    const nodes = CatalogNodes.of(this.#source, this.#nodes);
-    if (nodes === this.#nodes) return nodes;
-    this.#endpoints.clear();
-    this.#aboveNodes = undefined;
-    this.#nodes = nodes;
-    return nodes;
+  node(name: string): CatalogNode | undefined {
+    return this.#nodes.get(name);
+  }
+
+  /** Returns the nodes at an address: those with a record of their machine by name, and then the other members. */
+  nodesAt(hex: string): CatalogNode[] {
+    const members = this.#members().map(({ name }) => name);
+    const nodes = this.#nodes.frozen([...this.#machines.at(hex), ...members]).all();
+    const here = nodes.filter(({ address }) => hostOf(address)?.hex === hex);
+    const machines = here
+      .filter(({ machine }) => machine)
+      .sort((a, b) => compareText(a.machine!.name, b.machine!.name));
+    return [...machines, ...here.filter(({ machine }) => !machine)];
   }
 
   /** Whether a node has a DNS name below this one, as `a.test` is below `test`. @param name - in lower case. */
   hasNodeBelow(name: string): boolean {
-    // This call forgets the names if the nodes have changed.
-    this.nodes();
-    const { state, members } = this.#source;
-    this.#aboveNodes ??= new Set([...state.machines(), ...members()].flatMap((one) => namesAbove(one.name)));
-    return this.#aboveNodes.has(name);
+    return this.#machines.hasBelow(name) || this.#members().some((member) => namesAbove(member.name).includes(name));
   }
 
   stop(): void {
-    this.#services.stop();
+    for (const index of [this.#services, this.#nodes, this.#machines]) index.stop();
     for (const stop of this.#stopListening) stop();
+  }
+
+  #serviceChanged(change: ServiceChange): void {
+    if (change.service === null) this.#endpoints.delete(change.name);
+    else this.#endpoints.changed(change);
+    if (change.name !== NODE_CHECKS_SERVICE) return;
+    for (const checks of change.instances.flatMap(({ instance, previous }) => [instance, previous])) {
+      if (checks !== null) this.#nodeChanged(nodeNameOf(checks));
+    }
+  }
+
+  #followMembers(): void {
+    const members = this.#members();
+    if (members === this.#knownMembers) return;
+    for (const { name } of [...this.#knownMembers, ...members]) this.#nodeChanged(name);
+    this.#knownMembers = members;
+  }
+
+  #nodeChanged(name: string): void {
+    const key = nodeKey(name);
+    for (const service of this.#services.names(key)) {
+      this.#endpoints.peek(service, "")?.refresh(this.#services.ids(key, service));
+    }
   }
 }
 
-/** Returns `b.c` and `c` for `a.B.c`. */
-function namesAbove(name: string): string[] {
-  const labels = name.toLowerCase().split(".").slice(1);
-  return labels.map((_label, at) => labels.slice(at).join("."));
+function keysOf(service: string, instance: ServiceInstance): string[] {
+  if (service === NODE_CHECKS_SERVICE || !canBeAnswer(instance)) return [];
+  const keys = [`name ${service.toLowerCase()}`, `address ${hostOf(instance.host ?? "")?.hex}`];
+  return dependsOnNode(instance) ? [...keys, nodeKey(nodeNameOf(instance))] : keys;
+}
+
+function nodeKey(name: string): string {
+  return `node ${name.toLowerCase()}`;
 }

@@ -1,5 +1,5 @@
 import { SortedList } from "@dister/model/collections";
-import type { CatalogNodes } from "@dister/model/consul-catalog";
+import type { Nodes } from "@dister/model/consul-catalog";
 import { hasConsulWeight, inConsulUnit, isAdvertised, isLastResort, usability, weightOf } from "@dister/model/services";
 import type { Service, ServiceInstance } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
@@ -75,9 +75,14 @@ export function canBeAnswer(instance: ServiceInstance): boolean {
   return isAdvertised(instance) || (isLastResort(instance) && instance.local === undefined);
 }
 
+/** Whether the endpoint of an instance can change with its node: a warning of the node's checks changes its weight. */
+export function dependsOnNode({ consul }: ServiceInstance): boolean {
+  return consul?.warningWeight !== undefined;
+}
+
 /** The instances of a service that DNS answers with: the healthy instances or, if there is none, the last resorts. */
 export class Endpoints {
-  readonly #nodes: CatalogNodes;
+  readonly #nodes: Nodes;
   readonly #counted = new Map<
     string,
     { readonly instance: ServiceInstance; readonly endpoint: Endpoint | undefined }
@@ -91,7 +96,7 @@ export class Endpoints {
   /** The number of endpoints for each tag that contains a dot. */
   readonly #dottedTags = new Map<string, number>();
 
-  constructor(nodes: CatalogNodes) {
+  constructor(nodes: Nodes) {
     this.#nodes = nodes;
   }
 
@@ -119,6 +124,11 @@ export class Endpoints {
     this.#dottedTags.clear();
     this.#counted.clear();
     for (const instance of service.instances) this.#replace(instance.id, instance);
+  }
+
+  /** Computes the endpoints of some instances again, because their node has changed. */
+  refresh(ids: readonly string[]): void {
+    for (const id of ids) this.#replace(id, this.#counted.get(id)?.instance ?? null);
   }
 
   /**
@@ -185,7 +195,7 @@ export class Endpoints {
     const host = hostOf(instance.host ?? "");
     const use = usability(instance);
     if (host === undefined || use === "none") return undefined;
-    const nodeChecks = this.#nodes.nodeOf(instance).checks?.instance;
+    const nodeChecks = dependsOnNode(instance) ? this.#nodes.nodeOf(instance).checks?.instance : undefined;
     const hasWarning = [instance, nodeChecks].some(
       (one) => one?.health === "warning" || one?.consul?.checks?.some(({ status }) => status === "warning"),
     );

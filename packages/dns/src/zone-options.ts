@@ -1,9 +1,14 @@
 // The public types of a zone. They are apart from zone.ts, so that users of the package need no types of dns-packet.
+import type { NodesState } from "@dister/model/consul-catalog";
 import type { Backend, BackendState } from "@dister/types/internal";
 
 /** The services and machines from which a question is answered. */
 export interface DnsCatalog extends Pick<Backend, "freshness" | "isPublic"> {
-  readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "machines" | "onChange" | "onReset">;
+  /**
+   * DNS keeps indexes for each such object, and updates them from its events. So `onMachineChange` must report every change of a
+   * machine, and `onChange` every change of a service, unless `onReset` is called instead.
+   */
+  readonly state: NodesState & Pick<BackendState, "appliedLogId" | "services">;
 }
 
 /** What a question is about: the service or the node with a name in lower case, any address, or nothing that a catalog has. */

@@ -242,7 +242,7 @@ export class Zone {
   #node(name: string, asked: Asked, catalog: DnsCatalog): Found {
     if (!isPublic(catalog, NODES_SCOPE)) return PROHIBITED;
     const index = this.#indexOf(catalog);
-    const node = index.nodes().get(name);
+    const node = index.node(name);
     if (node === undefined) return index.hasNodeBelow(name) ? found([]) : MISSING;
     const { items = [], named } = this.#host(hostOf(node.address), asked);
     const resolution = found([...items, ...textItems(node.machine?.meta ?? {}, asked)]);
@@ -270,9 +270,9 @@ export class Zone {
     if (hex === undefined) return REFUSED;
     const { domains, datacenter } = this.#options;
     const index = this.#indexOf(catalog);
-    const nodes = isPublic(catalog, NODES_SCOPE) ? index.nodes().all() : [];
+    const nodes = isPublic(catalog, NODES_SCOPE) ? index.nodesAt(hex) : [];
     const names = [
-      ...nodes.filter(({ address }) => hostOf(address)?.hex === hex).map((node) => `${node.name}.node`),
+      ...nodes.map((node) => `${node.name}.node`),
       ...index.servicesAt(hex).flatMap((one) => (isPublic(catalog, one.name) ? [`${one.name}.service`] : [])),
     ];
     const data = names.map((one) => `${one}.${datacenter}.${domains[0]}`).find(isDnsName);

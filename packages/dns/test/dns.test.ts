@@ -103,6 +103,8 @@ function open(
       services: () => SERVICES,
       machines: () => MACHINES,
       service: (name) => SERVICES.find((one) => one.name === name),
+      machine: (name) => MACHINES.find((one) => one.name.toLowerCase() === name.toLowerCase()),
+      onMachineChange: never,
       onChange: never,
       onReset: never,
       ...state,

@@ -30,6 +30,8 @@ function open(hosts: Readonly<Record<string, number>>, addressesMax = 0) {
       services: () => services,
       service: (name) => services.find((one) => one.name === name),
       machines: () => [],
+      machine: () => undefined,
+      onMachineChange: never,
       onChange: never,
       onReset: never,
     },

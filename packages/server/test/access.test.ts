@@ -17,7 +17,7 @@ async function laggingBehind(change: () => Promise<unknown>, upTo: "write" | "re
   await member.node.backend.sync("linearizable");
   const access = member.state.access();
   const byId = new Map([...access.tokens.values()].map((token) => [token.id, token]));
-  const tokens = Object.assign(byId, { named: () => [] });
+  const tokens = Object.assign(byId, { named: () => [], from: () => [] });
   const old = vi.spyOn(member.state, "access").mockReturnValue({ ...access, tokens });
   onTestFinished(() => old.mockRestore());
   await change();

@@ -12,6 +12,7 @@ import {
   type Lock,
   type Logger,
   type LogId,
+  type Member,
   type Scheduler,
   type Service,
   type ServiceInstance,
@@ -108,6 +109,16 @@ export class StoreReader implements StateReader {
     return Math.max(...listedRanges(prefix, "").map((range) => this.#keys.modifyIndex(range)));
   }
 
+  /** @internal */
+  kvOfOwner(query: { owner: string; after: string; readMax: number }): ReturnType<StateReader["kvOfOwner"]> {
+    checkObject("query", query);
+    const { owner, after, readMax } = query;
+    checkString("owner", owner, 0);
+    checkString("after", after, 0);
+    checkInteger("readMax", readMax);
+    return this.#keys.ofOwner(owner, after, readMax);
+  }
+
   get #keys(): State["keys"] {
     this.assertOpen();
     return this.state.keys;
@@ -144,6 +155,30 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
+  servicesFrom(name: string): IteratorObject<Service> {
+    checkString("name", name, 0);
+    return this.state.services.from(name).map(({ whole }) => whole);
+  }
+
+  /** @internal */
+  inUseCount(service: string): number {
+    checkString("service", service, 0);
+    return this.state.services.get(service)?.inUseCount ?? 0;
+  }
+
+  /** @internal */
+  instancesOnMachine(machineKey: string): ReturnType<StateReader["instancesOnMachine"]> {
+    checkString("machineKey", machineKey, 0);
+    return this.state.services.onMachine([machineKey]);
+  }
+
+  /** @internal */
+  instancesOfOwner(owner: string): ReturnType<StateReader["instancesOfOwner"]> {
+    checkString("owner", owner, 0);
+    return this.state.services.ofOwner(owner);
+  }
+
+  /** @internal */
   instance(name: InstanceName): ServiceInstance | undefined {
     checkObject("name", name);
     checkString("name.service", name.service, 0);
@@ -168,6 +203,17 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
+  drainedMachine(machineKey: string): Machine | undefined {
+    checkString("machineKey", machineKey, 0);
+    return this.state.machines.drainedWith(machineKey)[0];
+  }
+
+  /** @internal */
+  appliedMembers(): readonly Member[] {
+    return this.state.membership?.members ?? [];
+  }
+
+  /** @internal */
   machineOfAgent(agent: string): Machine | undefined {
     checkString("agent", agent, 0);
     return this.state.machines.ofAgent(agent);
@@ -189,6 +235,12 @@ export class StoreReader implements StateReader {
 
   leases(): Iterable<Lease> {
     return this.state.leases.values();
+  }
+
+  /** @internal */
+  leasesFrom(id: LeaseId): IteratorObject<Lease> {
+    checkInteger("id", id);
+    return this.state.leases.from(id);
   }
 
   lease(id: LeaseId): Lease | undefined {
@@ -227,6 +279,20 @@ export class StoreReader implements StateReader {
     return this.state.locks.values();
   }
 
+  /** @internal */
+  locksFrom(name: string): IteratorObject<Lock> {
+    checkString("name", name, 0);
+    return this.state.locks.from(name);
+  }
+
+  /** @internal */
+  locksOfOwner(owner: string): string[] {
+    checkString("owner", owner, 0);
+    const { leases, locks } = this.state;
+    const claimed = leases.ofOwner(owner).flatMap(({ id }) => locks.ofLease(id));
+    return [...new Set([...claimed, ...locks.delayedBy(owner)])].sort(compareText);
+  }
+
   lock(name: string): Lock | undefined {
     checkString("name", name, 0);
     return this.state.locks.get(name);
@@ -263,7 +329,7 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
-  owners(): (string | null)[] {
+  owners(): IteratorObject<string | null> {
     return this.state.ledger.owners().map((owner) => owner ?? null);
   }
 
@@ -300,6 +366,14 @@ export class StoreReader implements StateReader {
   onChange(listener: (event: ChangeEvent) => void): () => void {
     checkFunction("listener", listener);
     return this.feed.listen(listener);
+  }
+
+  /** @internal */
+  onMachineChange(listener: Parameters<StateReader["onMachineChange"]>[0]): () => void {
+    checkFunction("listener", listener);
+    return this.feed.listen((event) => {
+      if (event.type === "machine") listener(event);
+    });
   }
 
   /** @internal */

@@ -11,6 +11,7 @@ import type { HistoryState } from "./history/table.ts";
 import { KeyTable } from "./keys/key-table.ts";
 import { KeyVersions } from "./keys/key-versions.ts";
 import type { LeasesState } from "./leases/lease-changes.ts";
+import { Leases } from "./leases/leases.ts";
 import { Locks } from "./leases/locks.ts";
 import { RequestIds } from "./requests/request-ids.ts";
 import { Machines } from "./services/machines.ts";
@@ -24,13 +25,15 @@ export interface State extends StateHead, LeasesState, AccessState, HistoryState
 
 export function emptyState(): State {
   const access: State["access"] = new RowMap();
-  const tokens = new StoredTokens();
-  const ledger = new Ledger(
+  const tokens = new StoredTokens((owner) => ledger.quotaChanged(owner));
+  const ledger: Ledger = new Ledger(
     (owner) => tokens.quotaOf(owner, getAccess({ access }).roles),
     () => quotaMachineCount(state),
   );
-  const leases: State["leases"] = new RowMap();
+  const leases = new Leases();
   const vacatedLeases: State["vacatedLeases"] = new Set();
+  const machines = new Machines(ledger, (key) => services.drainChanged(key));
+  const services: Services = new Services(ledger, new Attachments(vacatedLeases), machines);
   const state: State = {
     applied: { index: 0, term: 0 },
     appliedLogId: 0,
@@ -45,8 +48,8 @@ export function emptyState(): State {
     keys: new KeyTable(),
     leasedKeys: new Attachments(vacatedLeases),
     versions: new KeyVersions(ledger),
-    machines: new Machines(ledger),
-    services: new Services(ledger, new Attachments(vacatedLeases)),
+    machines,
+    services,
     requests: new RequestIds(ledger),
     access,
     tokens,

@@ -17,11 +17,11 @@ const SERVICES = ["api", "cache", "web", "worker"];
 const ROOT: Token = { id: "root", hash: "h", name: "root", rules: ["admin"], roles: [], expiresMs: 0 };
 
 export const nameOf = (at: number): string => `machine-${at}`;
-const agentOf = (at: number): string => `agent-${at}`;
-const addressOf = (at: number): string => `127.1.${at >> 8}.${at & 255}`;
+export const agentOf = (at: number): string => `agent-${at}`;
+export const addressOf = (at: number): string => `127.1.${at >> 8}.${at & 255}`;
 const tokenIdOf = (at: number): string => String(at).padStart(16, "0");
 
-/** Machines are numbered from 0. Each has a token, four instances, and a check of its own. */
+/** Machines are numbered from 0. Each has a token, four instances, a check of its own, and a key. */
 export class Fleet {
   readonly store: Store;
 
@@ -40,6 +40,11 @@ export class Fleet {
 
   /** Applies a command, with the token of the machine `by` if that is given. @throws Error if the command is rejected. */
   async write(command: Command, by?: number): Promise<void> {
+    await this.#apply(command, by);
+  }
+
+  /** Returns the number of changes. */
+  async #apply(command: Command, by?: number): Promise<number> {
     const { store } = this;
     const index = store.applied().index + 1;
     const { rulesIndex } = store.access();
@@ -47,6 +52,7 @@ export class Fleet {
     const payload = encodeCommand({ requestId: `r${index}`, timeMs: index, wallMs: index, authorization, command });
     const [outcome] = await store.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]);
     if (outcome!.error !== undefined) throw new Error(outcome!.error.message);
+    return outcome!.changed;
   }
 
   async setStateVersion(version: number): Promise<void> {
@@ -62,6 +68,7 @@ export class Fleet {
     await this.register(at);
     await this.report(at, "passing");
     await this.reportMachine(at, "passing");
+    await this.write({ type: "kvSet", pairs: [[`machines/${nameOf(at)}`, "ready"]] }, at);
   }
 
   invite(id: string, invitation: NonNullable<Token["invitation"]>): Promise<void> {
@@ -130,6 +137,19 @@ export class Fleet {
     return this.write({ type: "leaseEnd", leases, isExpiry: true });
   }
 
+  /** Removes the records of a machine's token in steps, as `dister owner rm` does. */
+  async removeOwner(at: number): Promise<void> {
+    const owner = nodeTokenName(nameOf(at));
+    const { records } = this.store.kvOfOwner({ owner, after: "", readMax: 1_000 });
+    await this.write({ type: "ownerRemove", owner, keys: records.map(({ key }) => key) });
+    let changed = 1;
+    while (changed > 0) changed = await this.#apply({ type: "ownerRemove", owner, keys: [] });
+  }
+
+  setMode(at: number, mode: "active" | "draining"): Promise<void> {
+    return this.write({ type: "machineMode", name: nameOf(at), mode });
+  }
+
   async remove(at: number): Promise<void> {
     await this.write({ type: "tokenDelete", ids: [tokenIdOf(at)] });
     await this.write({ type: "machineDelete", name: nameOf(at) });
@@ -167,5 +187,33 @@ export const FREQUENT: Readonly<Record<string, (fleet: Fleet, at: number) => Pro
     await fleet.join(at);
     await fleet.report(at, "passing");
     await fleet.reportMachine(at, "passing");
+  },
+  "a machine is drained, joins again, and is resumed": async (fleet, at) => {
+    await fleet.setMode(at, "draining");
+    await fleet.join(at);
+    await fleet.setMode(at, "active");
+  },
+  "a drained machine is removed, and boots": async (fleet, at) => {
+    await fleet.setMode(at, "draining");
+    await fleet.remove(at);
+    await fleet.boot(at);
+  },
+  "the owner of a machine is removed, and the machine boots": async (fleet, at) => {
+    await fleet.removeOwner(at);
+    await fleet.remove(at);
+    await fleet.boot(at);
+  },
+  "the role of all machines changes": async (fleet) => {
+    for (const rule of ["observe", "service:read"] as const)
+      await fleet.write({ type: "roleSet", role: { name: NODE_ROLE, rules: [rule] } });
+  },
+  "the token of an administrator is added and revoked": async (fleet) => {
+    await fleet.write({ type: "tokenAdd", token: { ...ROOT, id: "second" }, isFirst: false });
+    await fleet.write({ type: "tokenDelete", ids: ["second"] });
+  },
+  "the leader writes the time": (fleet) => fleet.write({ type: "serviceStatus", changes: [] }),
+  "a machine registers, and the fullest owners are read": async (fleet, at) => {
+    await fleet.register(at);
+    for (const owner of fleet.store.owners().take(5)) fleet.store.usage(owner);
   },
 };

@@ -361,7 +361,7 @@ test("ownerRemove removes every kind of record of its owner in bounded steps, an
   const step = (keys: string[]) => run(store, undefined, { type: "ownerRemove", owner: "shop", keys });
   expect((await step(["shop", "bank"])).changed).toBe(1);
   for (events = 0; (await step([])).changed > 0; events = 0) expect(events).toBeLessThanOrEqual(1_000);
-  expect([store.owners().includes("shop"), store.usage("bank")]).toEqual([false, before]);
+  expect([store.owners().toArray().includes("shop"), store.usage("bank")]).toEqual([false, before]);
 });
 
 describe("after any commands", () => {

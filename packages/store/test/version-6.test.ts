@@ -194,7 +194,7 @@ describe("the delay of a lock", () => {
     const leftMs = store.lock("l")!.delayedUntilMs - store.logTimeMs();
     expect(leftMs).toBeGreaterThan(55_000);
     expect(leftMs).toBeLessThanOrEqual(60_000);
-    expect(store.owners()).not.toContain("alice");
+    expect([...store.owners()]).not.toContain("alice");
   });
 });
 
@@ -231,7 +231,7 @@ describe("the removal of an owner", () => {
     await run(store, "bob", { type: "kvDelete", keys: ["k"] });
     await removeOwner(store, "alice", []);
     expect([earlier(store), store.usage("bob").used.versions]).toEqual([one.kept, one.kept.length]);
-    expect(store.owners()).not.toContain("alice");
+    expect([...store.owners()]).not.toContain("alice");
   });
 
   test("removes all of it below state version 6", async () => {

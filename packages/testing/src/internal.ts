@@ -2,6 +2,7 @@
 
 export { inlineFiles } from "./inline-files.ts";
 export { type EdgeCall, faultsOfEdge, publicFunctions } from "./public-edge.ts";
+export { RANDOM_NAMES, RandomCluster } from "./random-cluster.ts";
 export { Child, type ChildOptions, type Ended, WITHOUT_ROOT } from "./system/child.ts";
 export { hasProc, isLocalAddress, isRunning } from "./system/machine.ts";
 export { isOpen, type ReservedPort, reservePort, reservePorts } from "./system/ports.ts";

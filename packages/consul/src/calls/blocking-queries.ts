@@ -1,12 +1,13 @@
 import { WaitingWatches } from "@dister/model/watches";
-import type { Clock, Rng } from "@dister/types";
-import type { AdapterReply, AdapterRequest, Backend, BodyKey } from "@dister/types/internal";
+import { type ChangeEvent, type Clock, logIdIndex, type Rng } from "@dister/types";
+import { type AdapterReply, type AdapterRequest, type Backend, type BodyKey, tokenIdOf } from "@dister/types/internal";
 import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
-import { foldedName, pathOf } from "../base/ids.ts";
+import { pathOf } from "../base/ids.ts";
 import type { ConsulCall } from "./call.ts";
-import { ChangeIndexes } from "./change-indexes.ts";
+import type { ChangeIndexes } from "./change-indexes.ts";
 import type { Query } from "./route.ts";
+import { type TopicSource, Topics, topicKey } from "./topics.ts";
 import { VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;
@@ -14,11 +15,15 @@ export const WAIT_MS_MAX = 10 * 60_000;
 /** A wait is extended by a random fraction up to this. It must stay below 1/15, after which clients hang up. */
 const JITTER = 1 / 20;
 const NOT_IN_QUESTION = ["index", "wait", "token"];
+/** A query also waits for the revocation of its token, as a topic with this prefix and the id of the token. */
+const TOKEN_TOPIC = "token ";
 
 interface Components {
   readonly backend: Backend;
   readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
+  readonly indexes: ChangeIndexes;
+  readonly sources: readonly TopicSource[];
 }
 
 /**
@@ -26,7 +31,6 @@ interface Components {
  * query costs only a timer.
  */
 export class BlockingQueries {
-  readonly indexes: ChangeIndexes;
   readonly #components: Components;
   readonly #waiting: WaitingWatches;
   readonly #stopListening: readonly (() => void)[];
@@ -36,22 +40,18 @@ export class BlockingQueries {
   constructor(components: Components) {
     const { state } = components.backend;
     this.#components = components;
-    this.indexes = new ChangeIndexes(state);
     this.#waiting = new WaitingWatches(components.clock, () => state.appliedLogId());
     let access = state.access();
     this.#stopListening = [
-      // Wake all queries when a caller may have lost rights, so that each checks its token again.
       state.onCommands(() => {
-        if (access !== state.access()) this.#waiting.wakeAll(state.appliedLogId());
+        if (access.rulesIndex !== state.access().rulesIndex) this.#waiting.wakeAll(state.appliedLogId());
+        else if (access !== state.access()) this.#wakeRevoked();
         access = state.access();
       }),
-      state.onChange((event) => {
-        this.indexes.changed(event);
-        this.#waiting.changed(event.type === "service" ? { ...event, name: foldedName(event.name) } : event);
-      }),
+      state.onChange((event) => this.#changed(event)),
       state.onReset((logId) => {
         this.#resetCount++;
-        this.indexes.reset();
+        for (const part of [components.indexes, ...components.sources]) part.reset();
         this.#waiting.wakeAll(logId);
       }),
     ];
@@ -59,19 +59,19 @@ export class BlockingQueries {
 
   async answer(
     query: Query,
-    { query: parameters, access }: ConsulCall,
+    { query: parameters, access, secret }: ConsulCall,
     request: Pick<AdapterRequest, "signal" | "hold" | "turn" | "url" | "hasSmallBody">,
   ): Promise<AdapterReply> {
-    const { backend, clock, rng } = this.#components;
+    const { backend, clock, rng, indexes } = this.#components;
     const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
     const endMs = clock.nowMs() + waitMs * (1 + rng.next() * JITTER);
     await (query.needs && access.require(query.needs));
     const sync = () => backend.sync(isStale && backend.freshness().ageMs <= maxStaleMs ? "local" : "linearizable");
     await sync();
-    if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
+    if (isStale && known > indexes.applied) await backend.sync("linearizable").catch(() => undefined);
     // Do not wait for an index beyond the log, which comes from another cluster or from before a restore. The lower index in the
     // reply makes the client start again.
-    const waits = known > 0 && known <= this.indexes.applied;
+    const waits = known > 0 && known <= indexes.applied;
     if (waits) request.hold();
     const asked = (): string => question(request.url, parameters);
     const isCached = (): boolean =>
@@ -88,13 +88,14 @@ export class BlockingQueries {
       // Never return less than the client's index while waiting, because clients treat any different index as a change.
       index = Math.max(query.index(visible), rulesIndex, waits ? known : 1);
       if (!waits || index > known || clock.nowMs() >= endMs) break;
-      await this.#waiting.next(query.targets, endMs - clock.nowMs(), request.signal);
+      await this.#waiting.next([query.target, this.#tokenTopic(secret)], endMs - clock.nowMs(), request.signal);
       await (query.needs && access.require(query.needs));
       // A stale node may have missed changes.
       if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
     const isShared = query.right === "service:read" || (waits && index > known && !query.isSmall?.(isCached));
-    const sources = query.sources?.() ?? (isShared ? this.#sourcesAt(query, index) : undefined);
+    // For a query that names no sources, its index identifies the content.
+    const sources = query.sources?.() ?? (isShared ? [this.#resetCount, index, backend.members()] : undefined);
     const bodyKey = sources && bodyKeyOf(asked(), visible, sources);
     const { status, headers: own, body } = query.reply(visible);
     await (query.needs && access.require(query.needs));
@@ -109,19 +110,37 @@ export class BlockingQueries {
     return { status, headers: Object.assign(headers, own), body, bodyKey };
   }
 
-  /**
-   * Returns the sources of a query that names none: of the whole catalog, or of a query that a change has woken. For a query of keys,
-   * the query's `X-Consul-Index` identifies the content. For a catalog query, some fields can change without raising that index,
-   * so the node's applied log index is used instead.
-   */
-  #sourcesAt({ targets }: Query, index: number): BodyKey["sources"] {
-    const isExact = targets.every(({ type }) => type === "key" || type === "prefix");
-    return [this.#resetCount, isExact ? index : this.indexes.applied, this.#components.backend.members()];
-  }
-
   stop(): void {
     for (const stop of this.#stopListening) stop();
     this.#waiting.stop();
+  }
+
+  #changed(event: ChangeEvent): void {
+    const { indexes, sources } = this.#components;
+    if (event.type === "kv") {
+      indexes.keyChanged(event);
+      this.#waiting.changed(event);
+    } else if (event.type !== "lock") {
+      const topics = new Topics();
+      for (const source of sources) source.changed(event, topics);
+      for (const topic of topics) {
+        indexes.topicChanged(topic, logIdIndex(event.logId));
+        this.#waiting.wakeTopic(topicKey(topic), event.logId);
+      }
+    }
+  }
+
+  #tokenTopic(secret: string | undefined): Query["target"] {
+    return { type: "topic", name: TOKEN_TOPIC + (tokenIdOf(secret ?? "") ?? "") };
+  }
+
+  /** Wakes the queries that name no stored token, so that each checks its rights again. */
+  #wakeRevoked(): void {
+    const { state } = this.#components.backend;
+    for (const topic of this.#waiting.topics()) {
+      const isRevoked = topic.startsWith(TOKEN_TOPIC) && !state.access().tokens.get(topic.slice(TOKEN_TOPIC.length));
+      if (isRevoked) this.#waiting.wakeTopic(topic, state.appliedLogId());
+    }
   }
 }
 

@@ -26,20 +26,16 @@ export interface Lookup {
 /** Finds nodes, instances, and checks by the names that they have in Consul. */
 export class Catalog {
   readonly datacenter: string;
+  readonly nodes: CatalogNodes;
   readonly #backend: Backend;
   readonly #index: ServiceIndex;
   readonly #keys = new WeakMap<ServiceInstance, readonly string[]>();
-  #nodes: CatalogNodes | undefined;
 
   constructor(backend: Backend, datacenter: string) {
     this.datacenter = datacenter;
     this.#backend = backend;
     this.#index = new ServiceIndex(backend.state, (service, instance) => this.#keysOf(service, instance));
-  }
-
-  get nodes(): CatalogNodes {
-    this.#nodes = CatalogNodes.of(this.#backend, this.#nodes);
-    return this.#nodes;
+    this.nodes = new CatalogNodes(backend.state, () => backend.members());
   }
 
   /** The node at which a request has arrived: a client node that has relayed it, or else this member. */
@@ -117,6 +113,11 @@ export class Catalog {
     };
   }
 
+  /** Returns the names of the services that have registered instances at a node, in no defined order. */
+  serviceNamesAt(node: string): string[] {
+    return this.#index.names(nodeKey(node)).filter((name) => name !== NODE_CHECKS_SERVICE);
+  }
+
   findAll({ kind, id, node }: Lookup): Entry[] {
     const { state } = this.#backend;
     const names = this.#index.instances(`${kind} ${id}`, node === undefined ? undefined : nodeKey(node));
@@ -158,6 +159,7 @@ export class Catalog {
 
   stop(): void {
     this.#index.stop();
+    this.nodes.stop();
   }
 
   /** Returns the stored service that a query names, unless that is the hidden one for the checks of nodes. */

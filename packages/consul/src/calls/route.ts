@@ -4,6 +4,8 @@ import type { ConsulCall } from "./call.ts";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { OwnResults } from "./own-results.ts";
+import type { Sessions } from "./sessions.ts";
+import { type Topic, topicKey } from "./topics.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** A read that can wait for a change of its result. */
@@ -12,8 +14,8 @@ export interface Query {
   readonly needs?: readonly Permission[];
   /** The right that a caller needs for a key or service to see it in the result. */
   readonly right: Right;
-  /** The keys, services, or other data whose changes can affect the result. A blocking query waits for a change of these. */
-  readonly targets: readonly WaitTarget[];
+  /** What a blocking query waits for: a key, a prefix, or a topic. */
+  readonly target: WaitTarget & { readonly type: "key" | "prefix" | "topic" };
   /**
    * Returns the value for the header `X-Consul-Index`: any log index from the last change of the query's result up to the index
    * that this node has applied.
@@ -43,7 +45,13 @@ export interface RouteParts {
   readonly backend: Backend;
   readonly catalog: Catalog;
   readonly indexes: ChangeIndexes;
+  readonly sessions: Sessions;
   readonly ownResults: OwnResults;
+}
+
+/** Returns the fields of a query that waits for a topic. */
+export function waitsFor(topic: Topic, { indexes }: Pick<RouteParts, "indexes">): Pick<Query, "target" | "index"> {
+  return { target: { type: "topic", name: topicKey(topic) }, index: () => indexes.topic(topic) };
 }
 
 export const EMPTY: AdapterReply = Object.freeze({ status: 200, headers: {}, body: [] });

@@ -59,7 +59,7 @@ function keyQuery({ name, query }: ConsulCall, { backend, indexes }: RouteParts)
   return {
     needs: [{ right: "kv:read", name }],
     right: "kv:read",
-    targets: [{ type: "key", name }],
+    target: { type: "key", name },
     index: () => indexes.key(name),
     isSmall: () => (backend.state.kv(name)?.value.length ?? 0) < SMALL_CHARS,
     reply: () => {
@@ -79,7 +79,7 @@ function keyQuery({ name, query }: ConsulCall, { backend, indexes }: RouteParts)
 function prefixQuery({ name: prefix, query }: ConsulCall, { backend: { state }, indexes }: RouteParts): Query {
   return {
     right: "kv:read",
-    targets: [{ type: "prefix", name: prefix }],
+    target: { type: "prefix", name: prefix },
     index: (visible) => {
       const [first, second] = visible.below(prefix);
       // With several visible parts, use the index of the whole prefix, so that one scan suffices however many rules the caller

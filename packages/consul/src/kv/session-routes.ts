@@ -7,7 +7,8 @@ import type { Fields } from "../base/fields.ts";
 import { leaseIdOf, sessionIdOf } from "../base/session-id.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog } from "../calls/catalog.ts";
-import { json, jsonList, type Query, type RouteParts, type Routes } from "../calls/route.ts";
+import { json, jsonList, type Query, type RouteParts, type Routes, waitsFor } from "../calls/route.ts";
+import type { Topic } from "../calls/topics.ts";
 import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "../definitions/checks.ts";
 
 export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });
@@ -19,17 +20,14 @@ const NAME_CHARS_MAX = 512;
 
 /** Returns the routes under `/v1/session`. Each Consul session is implemented as a dister lease. */
 export function sessionRoutes(parts: RouteParts): Routes {
-  const { backend, catalog, indexes } = parts;
+  const { backend, catalog, sessions } = parts;
   const { state } = backend;
-  const query = (leases: () => Lease[], needs?: Permission[]): Query => ({
+  const query = (topic: Topic, leases: () => Lease[], needs?: Permission[]): Query => ({
     ...(needs && { needs }),
     right: "observe",
-    targets: [{ type: "leases" }],
-    index: () => indexes.last.leases,
+    ...waitsFor(topic, parts),
     reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
   });
-  // Hide the leases of agents. They stand for `serfHealth`, and programs that remove old sessions must not end them.
-  const sessions = (): Lease[] => [...state.leases()].filter((lease) => !isOfAgent(lease));
   return {
     "PUT session/create": async (call) => {
       await call.access.require([{ right: "lease" }]);
@@ -58,10 +56,17 @@ export function sessionRoutes(parts: RouteParts): Routes {
       if (id !== undefined) await access.write({ type: "leaseEnd", leases: [id], isExpiry: false });
       return json(true);
     },
-    "GET session/info/": ({ name }) =>
-      query(() => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat(), leaseNeeds(leaseIdOf(name))),
-    "GET session/list": () => query(sessions),
-    "GET session/node/": ({ name }) => query(() => sessions().filter((lease) => nodeOf(lease, parts) === name)),
+    "GET session/info/": ({ name }) => {
+      const id = leaseIdOf(name);
+      return query(
+        { route: "session/info", name: String(id ?? 0) },
+        () => [state.lease(id ?? 0) ?? []].flat(),
+        leaseNeeds(id),
+      );
+    },
+    "GET session/list": () => query({ route: "session/list", name: "" }, () => sessions.all()),
+    "GET session/node/": ({ name }) =>
+      query({ route: "session/node", name: name.toLowerCase() }, () => sessions.atNode(name)),
   };
 }
 
@@ -124,15 +129,6 @@ function dependencies(fields: Fields, find: (id: string) => Entry | undefined): 
   });
 }
 
-/** True for the lease of an agent. Only sessions and agents' leases have names, and only sessions have a member or an agent. */
-function isOfAgent({ name, member, agent }: Lease): boolean {
-  return name !== undefined && member === undefined && agent === undefined;
-}
-
-function nodeOf({ member, agent = "" }: Lease, { backend }: RouteParts): string {
-  return (backend.members().find(({ id }) => id === member) ?? backend.state.machineOfAgent(agent))?.name ?? "";
-}
-
 function viewSession(lease: Lease, parts: RouteParts) {
   const { id, name = "", ttlMs, lockDelayMs = 0, keepsKeys, instances = [] } = lease;
   const checks = instances.flatMap((one) => {
@@ -143,7 +139,7 @@ function viewSession(lease: Lease, parts: RouteParts) {
   return {
     ID: sessionIdOf(id),
     Name: name,
-    Node: nodeOf(lease, parts),
+    Node: parts.sessions.nodeOf(lease),
     LockDelay: lockDelayMs * NS_PER_MS,
     Behavior: keepsKeys ? "release" : "delete",
     TTL: ttlMs === 0 ? "" : `${ttlMs / TTL_FACTOR / 1_000}s`,

@@ -92,7 +92,7 @@ export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefine
 
 function inventoryOf(node: CatalogNode, parts: RouteParts): Inventory {
   const entries = [...parts.catalog.ofNode(node.name)];
-  const views = new CheckViews(parts.catalog);
+  const views = new CheckViews(parts.catalog.nodes);
   const ofNode = views.ofNode(node).filter(({ CheckID }) => CheckID !== SERF_CHECK.id);
   return {
     self: viewSelf(node, parts),

@@ -28,7 +28,7 @@ async function answer(by: HealthRequest["by"], call: ConsulCall, parts: RoutePar
   const service = entries[0]?.service.name ?? (by === "name" ? name : undefined);
   if (service !== undefined) await access.require([{ right: "service:read", name: service }]);
 
-  const views = new CheckViews(catalog);
+  const views = new CheckViews(catalog.nodes);
   const checksOf = (entry: Entry) =>
     views.ofInstance(entry).map((shown) => {
       if (!isStale || isRelayed) return shown;

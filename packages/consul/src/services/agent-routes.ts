@@ -129,9 +129,8 @@ function readRoutes(parts: RouteParts): Routes {
     "GET agent/checks": async (call) => {
       const filter = new Filter(call, SELECTORS.check);
       const owners = await own(call);
-      const checks = filter.select(new CheckViews(catalog).ofAll(...owners), (all) =>
-        all.filter((one) => one.CheckID !== SERF_CHECK.id),
-      );
+      const views = new CheckViews(catalog.nodes.frozen([call.node().name]));
+      const checks = filter.select(views.ofAll(...owners), (all) => all.filter((one) => one.CheckID !== SERF_CHECK.id));
       return jsonFields(checks, (some) => some.map((one) => [one.CheckID, one]));
     },
   };

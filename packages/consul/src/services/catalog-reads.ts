@@ -1,4 +1,4 @@
-import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
+import { NODES_SCOPE, type Nodes } from "@dister/model/consul-catalog";
 import { serviceNameOf } from "../base/ids.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import { entriesOf } from "../calls/catalog.ts";
@@ -15,33 +15,33 @@ import {
 import type { Entry } from "../definitions/checks.ts";
 import { Filter } from "../filter/filter.ts";
 import { SELECTORS } from "../filter/selectors.ts";
-import { allServices, oneService, selected, selectedNodes, selector } from "./selection.ts";
+import { catalogQuery, oneService, selected, selectedNodes, selector } from "./selection.ts";
 import { viewNode, viewService } from "./views.ts";
 
 /** The reads under `/v1/catalog`. */
 export function catalogReads(parts: RouteParts): Routes {
-  const { catalog, indexes } = parts;
+  const { catalog } = parts;
   return {
     "GET catalog/services": (call) => tagsByService(call, parts),
     "GET catalog/service/": (call) => {
       const filter = new Filter(call, SELECTORS.catalogService);
       return {
-        ...oneService(parts, call.name, "definedIndex"),
+        ...oneService("catalog/service", call.name, parts),
         reply: (visible) => {
-          const view = flatViews(parts);
-          return jsonJoined(filter.select(selected(call, catalog, visible), (entry) => [view(entry)]));
+          const { entries, nodes } = selected(call, parts, visible);
+          const view = flatViews(nodes, catalog.datacenter);
+          return jsonJoined(filter.select(entries, (entry) => [view(entry)]));
         },
       };
     },
     "GET catalog/nodes": (call) => {
       const filter = new Filter(call, SELECTORS.node);
       return {
-        ...oneService(parts, NODE_CHECKS_SERVICE, "definedIndex"),
-        index: () => indexes.last.nodes,
-        reply: (visible) =>
-          jsonJoined(
-            filter.select(selectedNodes(call, catalog, visible), (node) => [viewNode(node, catalog.datacenter)]),
-          ),
+        ...catalogQuery({ route: "catalog/nodes", name: "" }, parts),
+        reply: (visible) => {
+          const nodes = selectedNodes(call, catalog.nodes.allFrozen(), visible);
+          return jsonJoined(filter.select(nodes, (node) => [viewNode(node, catalog.datacenter)]));
+        },
       };
     },
     "GET catalog/node/": (call) => nodeServices(call, parts, "object"),
@@ -50,16 +50,16 @@ export function catalogReads(parts: RouteParts): Routes {
 }
 
 function tagsByService(call: ConsulCall, parts: RouteParts): Query {
-  const { catalog, indexes } = parts;
+  const { catalog } = parts;
   const filter = new Filter(call, SELECTORS.catalogService);
   return {
-    // Any change of an instance raises the index, although the reply has only names and tags. APISIX watches only this route to
-    // find changes.
-    ...allServices(() => indexes.last.definitions),
+    ...catalogQuery({ route: "catalog/services", name: "" }, parts),
     reply: (visible) => {
       const services = catalog.services(visible);
-      const isSelected = selector(call, catalog);
-      const view = flatViews(parts);
+      const readsNodes = call.query.has("filter") || call.query.has("node-meta");
+      const nodes = readsNodes ? catalog.nodes.allFrozen() : catalog.nodes;
+      const isSelected = selector(call, nodes);
+      const view = flatViews(nodes, catalog.datacenter);
       function* fields(): Generator<[string, string[]][]> {
         for (const service of services) {
           const found: (readonly Entry[])[] = [];
@@ -86,10 +86,11 @@ function tagsByName(entries: readonly Entry[]): [string, string[]][] {
   return [...byName].map(([name, tags]) => [name, [...tags]]);
 }
 
-function nodeServices(call: ConsulCall, { catalog, indexes }: RouteParts, form: "object" | "list"): Query {
+function nodeServices(call: ConsulCall, parts: RouteParts, form: "object" | "list"): Query {
+  const { catalog } = parts;
   const filter = new Filter(call, SELECTORS.service);
   return {
-    ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
+    ...catalogQuery({ route: "catalog/node", name: call.name.toLowerCase() }, parts),
     reply: (visible) => {
       const builtIn = catalog.ofServer(call.name, visible);
       const registered = catalog.ofNode(call.name, visible);
@@ -110,8 +111,8 @@ function nodeServices(call: ConsulCall, { catalog, indexes }: RouteParts, form: 
   };
 }
 
-/** Returns a function that shows an instance and its node in one flat object. It uses the nodes as they are at this call. */
-function flatViews({ catalog: { nodes, datacenter } }: RouteParts): (entry: Entry) => object {
+/** Returns a function that shows an instance and its node in one flat object. */
+function flatViews(nodes: Nodes, datacenter: string): (entry: Entry) => object {
   return (entry) => {
     const { Meta: NodeMeta, ...node } = viewNode(nodes.nodeOf(entry.instance), datacenter);
     const { Service: ServiceName, CreateIndex, ModifyIndex, ...fields } = viewService(entry);

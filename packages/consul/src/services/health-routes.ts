@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SCOPE } from "@dister/model/consul-catalog";
+import { type CatalogNode, NODES_SCOPE, type Nodes } from "@dister/model/consul-catalog";
 import { ConsulError } from "../base/errors.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import { entriesIn } from "../calls/catalog.ts";
@@ -7,46 +7,51 @@ import type { VisibleNames } from "../calls/visible-names.ts";
 import { type Entry, STATUSES } from "../definitions/checks.ts";
 import { Filter } from "../filter/filter.ts";
 import { SELECTORS } from "../filter/selectors.ts";
-import { allServices, oneService, selected, selectedNodes, selector } from "./selection.ts";
+import { catalogQuery, oneService, selected, selectedNodes, selector } from "./selection.ts";
 import { CheckViews, viewNode, viewService } from "./views.ts";
 
-type CheckOwners = (visible: VisibleNames) => [entries: Iterable<Entry>, nodes: readonly CatalogNode[]];
+/** The instances and the nodes whose checks a reply lists, and the nodes that it can name. */
+type CheckOwners = (visible: VisibleNames) => { entries: Iterable<Entry>; listed?: CatalogNode[]; nodes: Nodes };
 
 /** `/v1/health`. */
 export function healthRoutes(parts: RouteParts): Routes {
-  const { catalog, indexes } = parts;
-  const anyCheck = allServices(() => indexes.last.health);
+  const { catalog } = parts;
   const checks = (call: ConsulCall, owners: CheckOwners, state = "any"): Query["reply"] => {
     const filter = new Filter(call, SELECTORS.check);
-    return (visible) =>
-      jsonJoined(
-        filter.select(new CheckViews(catalog).ofAll(...owners(visible)), (all) =>
+    return (visible) => {
+      const { entries, listed = [], nodes } = owners(visible);
+      return jsonJoined(
+        filter.select(new CheckViews(nodes).ofAll(entries, listed), (all) =>
           all.filter(({ Status }) => state === "any" || Status === state),
         ),
       );
+    };
   };
   return {
     "GET health/service/": (call) => serviceHealth(call, parts),
     "GET health/checks/": (call) => ({
-      ...oneService(parts, call.name, "modifyIndex"),
-      reply: checks(call, (visible) => [selected(call, catalog, visible), []]),
+      ...oneService("health/checks", call.name, parts),
+      reply: checks(call, (visible) => selected(call, parts, visible)),
     }),
     "GET health/node/": (call) => ({
-      ...anyCheck,
+      ...catalogQuery({ route: "health/node", name: call.name.toLowerCase() }, parts),
       reply: checks(call, (visible) => {
-        const node = catalog.nodes.get(call.name);
-        return [catalog.ofNode(call.name, visible), node && visible.has(NODES_SCOPE) ? [node] : []];
+        const nodes = catalog.nodes.frozen([call.name]);
+        const listed = visible.has(NODES_SCOPE) ? nodes.all() : [];
+        return { entries: catalog.ofNode(call.name, visible), listed, nodes };
       }),
     }),
     "GET health/state/": (call) => {
       const states: string[] = ["any", "unknown", ...STATUSES];
       if (!states.includes(call.name))
         throw new ConsulError(400, `Invalid check state: expected any, ${STATUSES.join(", ")}`);
-      const owners: CheckOwners = (visible) => [
-        entriesIn(catalog.services(visible), selector(call, catalog)),
-        selectedNodes(call, catalog, visible),
-      ];
-      return { ...anyCheck, reply: checks(call, owners, call.name) };
+      const owners: CheckOwners = (visible) => {
+        const nodes = catalog.nodes.allFrozen();
+        const entries = entriesIn(catalog.services(visible), selector(call, nodes));
+        return { entries, listed: selectedNodes(call, nodes, visible), nodes };
+      };
+      const query = catalogQuery({ route: "health/state", name: call.name }, parts);
+      return { ...query, reply: checks(call, owners, call.name) };
     },
   };
 }
@@ -57,14 +62,15 @@ function serviceHealth(call: ConsulCall, parts: RouteParts): Query {
   if (onlyPassing === undefined) throw new ConsulError(400, "Invalid value for ?passing");
   const filter = new Filter(call, SELECTORS.health);
   const reply = (visible: VisibleNames) => {
-    const views = new CheckViews(catalog);
+    const { entries, nodes } = selected(call, parts, visible);
+    const views = new CheckViews(nodes);
     const elementsOf = (entry: Entry) => {
-      const node = views.nodes.nodeOf(entry.instance);
+      const node = nodes.nodeOf(entry.instance);
       const Checks = views.ofInstance(entry);
       if (onlyPassing && Checks.some(({ Status }) => Status !== "passing")) return [];
       return [{ Node: viewNode(node, catalog.datacenter), Service: viewService(entry), Checks }];
     };
-    return jsonJoined(filter.select(selected(call, catalog, visible), elementsOf));
+    return jsonJoined(filter.select(entries, elementsOf));
   };
-  return { ...oneService(parts, call.name, "modifyIndex"), reply };
+  return { ...oneService("health/service", call.name, parts), reply };
 }

@@ -1,49 +1,39 @@
-import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
+import { type CatalogNode, type FrozenNodes, NODES_SCOPE, type Nodes, nodeNameOf } from "@dister/model/consul-catalog";
+import type { Service } from "@dister/types";
 import { foldedName } from "../base/ids.ts";
 import type { ConsulCall } from "../calls/call.ts";
-import type { Catalog } from "../calls/catalog.ts";
-import type { Query, RouteParts } from "../calls/route.ts";
+import { type Query, type RouteParts, waitsFor } from "../calls/route.ts";
+import type { Topic } from "../calls/topics.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
 
 /** Even a query with a cached reply goes through the instances of its service. Up to this many take a few microseconds. */
 const FEW_INSTANCES = 50;
 
-/**
- * Returns the common fields of a blocking query over all services: the required right, the data to watch, and the index function.
- */
-export function allServices(index: () => number): Omit<Query, "reply"> {
-  return { right: "service:read", targets: [{ type: "services" }, { type: "members" }, { type: "machines" }], index };
+/** The nodes of each service, which all replies share until the index of the service's health rises, or the members change. */
+const NODES = new WeakMap<Service, { readonly index: number; readonly members: object; readonly nodes: FrozenNodes }>();
+
+/** Returns the common fields of a blocking query of the catalog: the required right, what to wait for, and the index function. */
+export function catalogQuery(topic: Topic, parts: RouteParts): Omit<Query, "reply"> {
+  return { right: "service:read", ...waitsFor(topic, parts) };
 }
 
-/**
- * Returns the common fields of a blocking query over one service and the nodes of its instances: the required right, the data to
- * watch, and the index function. {@link allServices} does the same for all services.
- */
-export function oneService(
-  { backend, indexes, catalog }: RouteParts,
-  name: string,
-  field: "definedIndex" | "modifyIndex",
-): Omit<Query, "reply"> {
-  const services = [...new Set([foldedName(name), NODE_CHECKS_SERVICE])].map(
-    (one) => ({ type: "service", name: one }) as const,
-  );
+/** As {@link catalogQuery}, for a query of one service. */
+export function oneService(route: Topic["route"], name: string, parts: RouteParts): Omit<Query, "reply"> {
+  const { backend, indexes, catalog } = parts;
+  const topic = { route, name: foldedName(name) };
   const service = () => backend.state.service(catalog.storedName(name));
   return {
-    right: "service:read",
-    targets: [...services, { type: "members" }, { type: "machines" }],
-    sources: () => [service(), catalog.nodes],
+    ...catalogQuery(topic, parts),
+    sources: () => [service(), indexes.topic(topic), backend.members()],
     isSmall: (isCached) => (service()?.instances.length ?? 0) <= FEW_INSTANCES && isCached(),
-    index: (visible) => {
-      const stored = catalog.storedName(name);
-      // Try the lowercase name too, because a deleted service no longer has a stored name.
-      return visible.has(stored) || visible.has(foldedName(name)) ? indexes.service(stored, field, catalog) : 1;
-    },
+    // Try the lowercase name too, because a deleted service no longer has a stored name.
+    index: (visible) => (visible.has(catalog.storedName(name)) || visible.has(topic.name) ? indexes.topic(topic) : 1),
   };
 }
 
 /** Returns a predicate for the query parameters `tag` and `node-meta`. */
-export function selector({ query }: ConsulCall, { nodes }: Catalog): (entry: Entry) => boolean {
+export function selector({ query }: ConsulCall, nodes: Nodes): (entry: Entry) => boolean {
   const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
   if (tags.length === 0 && !query.has("node-meta")) return () => true;
   return ({ instance }) => {
@@ -55,16 +45,33 @@ export function selector({ query }: ConsulCall, { nodes }: Catalog): (entry: Ent
 }
 
 /**
- * Returns the instances of the service in the request's path that match the query parameters `tag` and `node-meta`. The list is
- * empty if the caller is not allowed to see the service.
+ * Returns the instances of the service in the request's path that match the query parameters `tag` and `node-meta`, and their
+ * nodes as they are now. There are no instances if the caller is not allowed to see the service.
  */
-export function selected(call: ConsulCall, catalog: Catalog, visible: VisibleNames): Entry[] {
-  const entries = catalog.ofService(call.name);
-  return entries[0] && visible.has(entries[0].service.name) ? entries.filter(selector(call, catalog)) : [];
+export function selected(
+  call: ConsulCall,
+  parts: RouteParts,
+  visible: VisibleNames,
+): { entries: Entry[]; nodes: Nodes } {
+  const entries = parts.catalog.ofService(call.name);
+  const service = entries[0]?.service;
+  if (service === undefined || !visible.has(service.name)) return { entries: [], nodes: parts.catalog.nodes };
+  const nodes = nodesOf(service, parts);
+  return { entries: entries.filter(selector(call, nodes)), nodes };
+}
+
+function nodesOf(service: Service, { backend, catalog, indexes }: RouteParts): FrozenNodes {
+  const index = indexes.topic({ route: "health/service", name: foldedName(service.name) });
+  const members = backend.members();
+  const known = NODES.get(service);
+  if (known?.index === index && known.members === members) return known.nodes;
+  const nodes = catalog.nodes.frozen(service.instances.map(nodeNameOf));
+  NODES.set(service, { index, members, nodes });
+  return nodes;
 }
 
 /** Returns the nodes that the caller can list and that match the parameter `node-meta`. */
-export function selectedNodes({ query }: ConsulCall, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
+export function selectedNodes({ query }: ConsulCall, nodes: FrozenNodes, visible: VisibleNames): CatalogNode[] {
   return visible.has(NODES_SCOPE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
 }
 

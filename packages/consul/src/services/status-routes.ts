@@ -27,7 +27,7 @@ export function statusRoutes(parts: RouteParts): Routes {
       ),
     "GET catalog/datacenters": async () => json([catalog.datacenter]),
     "GET agent/members": async ({ access, query }) => {
-      const nodes = new VisibleNames(access, "service:read").has(NODES_SCOPE) ? catalog.nodes.all() : [];
+      const nodes = new VisibleNames(access, "service:read").has(NODES_SCOPE) ? catalog.nodes.allFrozen().all() : [];
       const isListed = query.has("wan") ? isServer : hasAgent;
       return jsonList(nodes, (node) => (isListed(node) ? [viewMember(node, parts)] : []));
     },

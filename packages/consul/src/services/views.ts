@@ -1,8 +1,7 @@
-import { type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
+import { type CatalogNode, NODE_CHECKS_SERVICE, type Nodes } from "@dister/model/consul-catalog";
 import { hasConsulWeight, inConsulUnit, isAway } from "@dister/model/services";
 import type { Service } from "@dister/types";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
-import type { Catalog } from "../calls/catalog.ts";
 import {
   type CheckState,
   checksOfEntry,
@@ -65,12 +64,13 @@ export function viewService({ service, instance }: Entry) {
   };
 }
 
-/** Builds the Consul views of checks. It uses the nodes as they were when this object was created. */
+/** Builds the Consul views of checks. */
 export class CheckViews {
-  readonly nodes: Catalog["nodes"];
+  readonly #nodes: Nodes;
 
-  constructor(catalog: Catalog) {
-    this.nodes = catalog.nodes;
+  /** @param nodes - frozen ones, if the views are built while a reply is sent. */
+  constructor(nodes: Nodes) {
+    this.#nodes = nodes;
   }
 
   /** Iterates over the checks of each node, and then of each instance. */
@@ -81,7 +81,7 @@ export class CheckViews {
 
   /** Returns all checks that decide whether an instance is healthy, those of its node first. */
   ofInstance(entry: Entry): ReturnType<typeof viewCheck>[] {
-    const onMachine = [...this.ofNode(this.nodes.nodeOf(entry.instance)), ...this.ofEntry(entry)];
+    const onMachine = [...this.ofNode(this.#nodes.nodeOf(entry.instance)), ...this.ofEntry(entry)];
     return checksOfInstance(serviceIdOf(entry.instance), onMachine);
   }
 
@@ -94,7 +94,7 @@ export class CheckViews {
   }
 
   ofEntry(entry: Entry) {
-    const node = this.nodes.nodeOf(entry.instance);
+    const node = this.#nodes.nodeOf(entry.instance);
     return checksOfEntry(entry).map((check) => viewCheck(check, node, entry));
   }
 }

@@ -48,6 +48,13 @@ export class SortedList<Value> {
     for (const block of this.#blocks) yield* block;
   }
 
+  /** Iterates from the first value that is not before `start`. The list must not change in the meantime. */
+  *from(start: Value): Generator<Value> {
+    const { at, position } = this.#find(start);
+    yield* this.#blocks[at]!.slice(position);
+    for (let next = at + 1; next < this.#blocks.length; next++) yield* this.#blocks[next]!;
+  }
+
   #writable(at: number): Value[] {
     if (this.#shared?.has(this.#blocks[at]!)) this.#blocks[at] = [...this.#blocks[at]!];
     return this.#blocks[at]!;

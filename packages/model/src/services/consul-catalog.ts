@@ -2,8 +2,8 @@
 // (docs/reference/consul.md).
 
 import { type Member, ROLE, type Service, type ServiceInstance, type StateReader } from "@dister/types";
-import type { Backend, InstanceSpec, PublicMachine } from "@dister/types/internal";
-import { groupsOf } from "../collections/groups.ts";
+import type { InstanceChange, InstanceSpec, PublicMachine } from "@dister/types/internal";
+import { compareText } from "../collections/compare-text.ts";
 
 /** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
 export const NODE_CHECKS_SERVICE = "consul.checks";
@@ -53,87 +53,135 @@ export function nodeNameOf({ machine, host }: InstanceSpec): string {
   return machine ?? host ?? "";
 }
 
-type NodesState = Pick<Backend["state"], "service" | "machines"> & Partial<Pick<StateReader, "machine">>;
+/** The part of a state from which nodes are built. */
+export interface NodesState extends Pick<StateReader, "service" | "onChange" | "onReset"> {
+  machine(name: string): PublicMachine | undefined;
+  machines(): readonly PublicMachine[];
+  onMachineChange(listener: (change: PublicMachineChange) => void): () => void;
+}
 
-/**
- * The nodes of Consul's catalog at one moment: the members and the machines. Names are case-insensitive. A node is built when it is
- * first asked for, because every change of a machine begins a new moment.
- */
-export class CatalogNodes {
-  readonly #state: NodesState;
-  readonly #members: readonly Member[];
-  readonly #machines: readonly PublicMachine[];
-  readonly #service: Service | undefined;
-  // The keys of these maps are names in lower case.
-  readonly #nodes = new Map<string, CatalogNode>();
-  #machinesByName: ReadonlyMap<string, PublicMachine> | undefined;
-  #checksByNode: ReadonlyMap<string, readonly ServiceInstance[]> | undefined;
+/** A machine after and before a change; null where it does not exist. */
+export interface PublicMachineChange {
+  readonly machine: PublicMachine | null;
+  readonly previous: PublicMachine | null;
+}
 
-  /** Returns the current nodes. If nothing has changed, it returns `known` again. */
-  static of(backend: Pick<Backend, "members"> & { state: NodesState }, known?: CatalogNodes): CatalogNodes {
-    const { state } = backend;
-    const members = backend.members();
-    const hasSameChecks = known !== undefined && known.#service === state.service(NODE_CHECKS_SERVICE);
-    if (hasSameChecks && known.#members === members && known.#machines === state.machines()) return known;
-    const nodes = new CatalogNodes(members, state);
-    if (hasSameChecks) nodes.#checksByNode = known.#checksByNode;
-    return nodes;
+/** Finds nodes by their names, ignoring case. */
+export abstract class Nodes {
+  abstract get(name: string): CatalogNode | undefined;
+
+  /** Returns the node of an instance. If there is no such node, it makes one up with the address of the instance. */
+  nodeOf(instance: InstanceSpec): CatalogNode {
+    return this.get(nodeNameOf(instance)) ?? impliedNode(instance);
   }
+}
 
-  private constructor(members: readonly Member[], state: NodesState) {
-    this.#state = state;
-    this.#members = members;
-    this.#machines = state.machines();
-    this.#service = state.service(NODE_CHECKS_SERVICE);
-  }
+/** Some nodes as they were at one moment, for a reply that is generated while it is sent. */
+export class FrozenNodes extends Nodes {
+  readonly #byName: ReadonlyMap<string, CatalogNode>;
 
-  all(): CatalogNode[] {
-    const names = new Set([...this.#machines, ...this.#members].map(({ name }) => name.toLowerCase()));
-    return Array.from(names, (name) => this.get(name)!);
+  constructor(nodes: readonly CatalogNode[]) {
+    super();
+    this.#byName = new Map(nodes.map((node) => [node.name.toLowerCase(), node]));
   }
 
   get(name: string): CatalogNode | undefined {
-    const key = name.toLowerCase();
-    const known = this.#nodes.get(key);
-    if (known !== undefined) return known;
-    const node = this.#build(key);
-    if (node !== undefined) this.#nodes.set(key, node);
-    return node;
+    return this.#byName.get(name.toLowerCase());
   }
 
-  /** Returns the node of an instance. If that node is not in the catalog, it makes one up with the address of the instance. */
-  nodeOf(instance: InstanceSpec): CatalogNode {
-    return this.get(nodeNameOf(instance)) ?? impliedBy(instance);
+  all(): CatalogNode[] {
+    return [...this.#byName.values()];
+  }
+}
+
+/** The current nodes of Consul's catalog: the members and the machines. Finding one node takes no time for the others. */
+export class CatalogNodes extends Nodes {
+  readonly #state: NodesState;
+  readonly #members: () => readonly Member[];
+  /** The instances of {@link NODE_CHECKS_SERVICE}, by the name of their node in lower case. */
+  readonly #checks = new Map<string, readonly ServiceInstance[]>();
+  readonly #stopListening: readonly (() => void)[];
+  /** All nodes, until one of them changes. */
+  #all: { readonly members: readonly Member[]; readonly nodes: FrozenNodes } | undefined;
+
+  constructor(state: NodesState, members: () => readonly Member[]) {
+    super();
+    this.#state = state;
+    this.#members = members;
+    this.#load();
+    this.#stopListening = [
+      state.onReset(() => this.#load()),
+      state.onMachineChange(() => {
+        this.#all = undefined;
+      }),
+      state.onChange((event) => {
+        if (event.type === "service" && event.name === NODE_CHECKS_SERVICE) this.#changeChecks(event.instances);
+      }),
+    ];
+  }
+
+  get(name: string): CatalogNode | undefined {
+    return this.withMachine(name, this.#state.machine(name));
+  }
+
+  /** Returns a node as it would be with this record of its machine. */
+  withMachine(name: string, machine: PublicMachine | undefined): CatalogNode | undefined {
+    const key = name.toLowerCase();
+    const member = this.#members().findLast((one) => one.name.toLowerCase() === key);
+    const ofMachine = machine && { name: machine.name, address: machine.address, machine };
+    const node = member ? { ...ofMachine, name: member.name, address: member.address.host, member } : ofMachine;
+    // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
+    const instance = this.#checks.get(key)?.findLast(({ agent }) => agent === undefined || agent === machine?.agent);
+    const service = instance && this.#state.service(NODE_CHECKS_SERVICE);
+    return node && instance && service ? { ...node, checks: { service, instance } } : node;
+  }
+
+  /** Returns the nodes with these names as they are now. */
+  frozen(names: Iterable<string>): FrozenNodes {
+    return new FrozenNodes([...new Set(names)].flatMap((name) => this.get(name) ?? []));
+  }
+
+  /** Returns all nodes as they are now, sorted by name. */
+  allFrozen(): FrozenNodes {
+    const members = this.#members();
+    if (this.#all?.members !== members) {
+      const names = [...this.#state.machines(), ...members].map(({ name }) => name.toLowerCase());
+      this.#all = { members, nodes: this.frozen(names.sort(compareText)) };
+    }
+    return this.#all.nodes;
   }
 
   /** Builds the service {@link SERVERS_SERVICE}. As in Consul, each server is listed with its Raft port. */
   servers(): Service {
-    const instances = this.#members.filter(({ role }) => role === ROLE.server).map(serverInstance);
+    const servers = this.#members().filter(({ role }) => role === ROLE.server);
+    const instances = servers.map(serverInstance);
     const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: instances.length };
     return { name: SERVERS_SERVICE, instances, ...indexes };
   }
 
-  #build(key: string): CatalogNode | undefined {
-    const machine = this.#machine(key);
-    const member = this.#members.findLast(({ name }) => name.toLowerCase() === key);
-    const ofMachine = machine && { name: machine.name, address: machine.address, machine };
-    const node = member ? { ...ofMachine, name: member.name, address: member.address.host, member } : ofMachine;
-    const service = this.#service;
-    if (node === undefined || service === undefined) return node;
-    this.#checksByNode ??= groupsOf(service.instances, (one) => [nodeNameOf(one).toLowerCase()]);
-    // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
-    const instance = this.#checksByNode
-      .get(key)
-      ?.findLast(({ agent }) => agent === undefined || agent === machine?.agent);
-    return instance ? { ...node, checks: { service, instance } } : node;
+  stop(): void {
+    for (const stop of this.#stopListening) stop();
   }
 
-  /** Uses the index of the state, if the state has one and its machines have not changed since this moment. */
-  #machine(key: string): PublicMachine | undefined {
-    const state = this.#state;
-    if (state.machine !== undefined && state.machines() === this.#machines) return state.machine(key);
-    this.#machinesByName ??= new Map(this.#machines.map((machine) => [machine.name.toLowerCase(), machine]));
-    return this.#machinesByName.get(key);
+  #load(): void {
+    const instances = this.#state.service(NODE_CHECKS_SERVICE)?.instances ?? [];
+    this.#checks.clear();
+    this.#changeChecks(instances.map((instance) => ({ id: instance.id, instance, previous: null })));
+  }
+
+  #changeChecks(changes: readonly InstanceChange[]): void {
+    this.#all = undefined;
+    for (const { id, instance, previous } of changes) {
+      if (previous !== null) this.#replaceChecks(nodeNameOf(previous).toLowerCase(), id, []);
+      if (instance !== null) this.#replaceChecks(nodeNameOf(instance).toLowerCase(), id, [instance]);
+    }
+  }
+
+  #replaceChecks(key: string, id: string, added: readonly ServiceInstance[]): void {
+    const others = this.#checks.get(key)?.filter((one) => one.id !== id) ?? [];
+    const instances = [...others, ...added].sort((a, b) => a.position - b.position);
+    if (instances.length === 0) this.#checks.delete(key);
+    else this.#checks.set(key, instances);
   }
 }
 
@@ -156,6 +204,7 @@ function serverInstance({ name, address }: Member, position: number): ServiceIns
   };
 }
 
-function impliedBy(instance: InstanceSpec): CatalogNode {
+/** Returns the node of an instance that is at no member and no machine. */
+export function impliedNode(instance: InstanceSpec): CatalogNode {
   return { name: nodeNameOf(instance), address: instance.host ?? "" };
 }

@@ -7,6 +7,7 @@ export {
   isOfAgent,
   joinConflict,
   machineChecksResult,
+  machineDeadlineOf,
   machineKeyOf,
   machineKeys,
   memberMachine,
@@ -17,6 +18,7 @@ export { isStartOutput, reportedNote, reportedOutput, START_NOTES } from "./repo
 export {
   addressKey,
   checkKey,
+  deadlineOf,
   definitionOf,
   hasDeadline,
   instanceKey,
@@ -29,6 +31,7 @@ export {
   isInDoubt,
   isLastResort,
   isLastResortOver,
+  isListed,
   listed,
   MODE_KEPT_MS,
   operatorModeOf,

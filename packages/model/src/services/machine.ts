@@ -21,8 +21,14 @@ export function isAway(machine: PublicMachine | undefined): boolean {
  * back.
  * @param nowMs - log time.
  */
-export function isMachineForgotten({ awaySinceMs, mode }: Machine, nowMs: number): boolean {
-  return awaySinceMs !== undefined && mode === "active" && nowMs - awaySinceMs >= AWAY_FORGET_MS;
+export function isMachineForgotten(machine: Machine, nowMs: number): boolean {
+  const atMs = machineDeadlineOf(machine);
+  return atMs !== undefined && atMs <= nowMs;
+}
+
+/** Returns the log time from which {@link isMachineForgotten} is true; undefined if time alone never makes it true. */
+export function machineDeadlineOf({ awaySinceMs, mode }: Machine): number | undefined {
+  return awaySinceMs !== undefined && mode === "active" ? awaySinceMs + AWAY_FORGET_MS : undefined;
 }
 
 /**

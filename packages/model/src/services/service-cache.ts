@@ -56,6 +56,11 @@ export class ServiceCache<Value> {
     return value;
   }
 
+  /** Returns a cached value as it was at its last use. */
+  peek(name: string, variant: string): Value | undefined {
+    return this.#entries.get(name)?.get(variant)?.value;
+  }
+
   changed(change: ServiceChange): void {
     const variants = this.#entries.get(change.name);
     if (variants === undefined) return;

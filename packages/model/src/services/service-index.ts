@@ -39,6 +39,11 @@ export class ServiceIndex {
     return [...ids.keys()].sort().flatMap((name) => this.#state.service(name) ?? []);
   }
 
+  /** Returns the names of the services that have an instance with this key, in no defined order. */
+  names(key: string): string[] {
+    return [...(this.#ids.get(key)?.keys() ?? [])];
+  }
+
   /** Returns the ids of a service's instances that have this key, in no defined order. */
   ids(key: string, service: string): string[] {
     return [...(this.#ids.get(key)?.get(service) ?? [])];

@@ -72,8 +72,13 @@ export function isAbsent({ installed, expired, lease }: Installable): boolean {
  */
 export function listed(service: Service | undefined): Service | undefined {
   if (!service?.instances.some(({ expired }) => expired)) return service;
-  const instances = service.instances.filter(({ expired }) => !expired);
-  return instances.length > 0 || hasSettings(service) ? { ...service, instances } : undefined;
+  return isListed(service) ? { ...service, instances: service.instances.filter(({ expired }) => !expired) } : undefined;
+}
+
+/** Whether {@link listed} returns a service. It usually reads only one instance. */
+export function isListed(service: Service): boolean {
+  const { instances } = service;
+  return instances.length === 0 || hasSettings(service) || instances.some(({ expired }) => !expired);
 }
 
 /**
@@ -181,30 +186,41 @@ export function isDependencyMet({ check }: LeaseDependency, instance: ServiceIns
  * maintenance is never removed, and one that an operator has drained stays for at least {@link MODE_KEPT_MS}.
  * `nowMs` is the log time, in milliseconds since the cluster was bootstrapped.
  */
-export function isForgotten(
+export function isForgotten(instance: ServiceInstance, service: Pick<Service, "forgetMs">, nowMs: number): boolean {
+  const atMs = forgottenAtMs(instance, service);
+  return atMs !== undefined && atMs <= nowMs;
+}
+
+/** Returns the log time from which {@link isForgotten} is true; undefined if time alone never makes it true. */
+function forgottenAtMs(
   instance: ServiceInstance,
   { forgetMs: ofService }: Pick<Service, "forgetMs">,
-  nowMs: number,
-): boolean {
+): number | undefined {
   const { checkStates, mode, statusChangedAtMs, away, machineDrained, forgetMs: own } = instance;
   // A drained machine is expected back, with its instances.
-  if (away && machineDrained) return false;
-  if (instance.portFailure !== undefined) return false;
+  if (away && machineDrained) return undefined;
+  if (instance.portFailure !== undefined) return undefined;
   // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
   const forget = away ? AWAY_FORGET_MS : (own ?? ofService);
   const hasFailed = ownStatus(instance) === "critical" && !isAbsent(instance) && (away || checkStates.length > 0);
-  if (forget === undefined || !hasFailed || mode === "maintenance") return false;
+  if (forget === undefined || !hasFailed || mode === "maintenance") return undefined;
   const keepsDrain = operatorModeOf(instance) === "draining";
-  return nowMs - statusChangedAtMs >= Math.max(forget, keepsDrain ? MODE_KEPT_MS : 0);
+  return statusChangedAtMs + Math.max(forget, keepsDrain ? MODE_KEPT_MS : 0);
 }
 
 /**
- * Whether {@link isForgotten}, {@link isLastResortOver}, or {@link isExpiredForGood} will become true for an instance if nothing but
- * the time changes.
+ * Returns the first log time at which {@link isForgotten}, {@link isLastResortOver}, or {@link isExpiredForGood} is true for an
+ * instance if nothing but the time changes; undefined if there is none.
  */
+export function deadlineOf(instance: ServiceInstance, service: Pick<Service, "forgetMs">): number | undefined {
+  const { expired, modeKeptUntilMs, lastResortUntilMs } = instance;
+  const removalMs = expired ? (modeKeptUntilMs ?? lastResortUntilMs ?? 0) : forgottenAtMs(instance, service);
+  if (removalMs === undefined) return lastResortUntilMs;
+  return Math.min(removalMs, lastResortUntilMs ?? removalMs);
+}
+
 export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forgetMs">): boolean {
-  if (instance.expired || instance.lastResortUntilMs !== undefined) return true;
-  return isForgotten(instance, service, Number.POSITIVE_INFINITY);
+  return deadlineOf(instance, service) !== undefined;
 }
 
 /** An instance as it was registered. */

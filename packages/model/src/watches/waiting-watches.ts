@@ -2,8 +2,9 @@ import { type ChangeEvent, type Clock, DisterError, type LogId, type Timer } fro
 import type { WatchTarget } from "@dister/types/internal";
 import { prefixIncludes } from "../keys/reserved-prefix.ts";
 
-/** What a watch or a blocking query waits for. */
-export type WaitTarget = WatchTarget | { readonly type: "leases" | "machines" };
+/** What a watch or a blocking query waits for. A `topic` is woken only by {@link WaitingWatches.wakeTopic}, and not by events. */
+export type WaitTarget =
+  WatchTarget | { readonly type: "machines" } | { readonly type: "topic"; readonly name: string };
 
 type Wake = (unchangedThrough: LogId) => void;
 
@@ -34,8 +35,8 @@ export class WaitingWatches {
     lock: new Map(),
     locks: new Map(),
     members: new Map(),
-    leases: new Map(),
     machines: new Map(),
+    topic: new Map(),
   };
   /** For each prefix length, the number of watched key prefixes and lock prefixes with that length. */
   readonly #prefixLengths = new Map<number, number>();
@@ -82,9 +83,8 @@ export class WaitingWatches {
   }
 
   changed(event: ChangeEvent): void {
-    if (this.#cancels.size === 0 || event.type === "gap") return;
+    if (this.#cancels.size === 0 || event.type === "gap" || event.type === "lease") return;
     const { logId } = event;
-    if (event.type === "lease") return this.#wake("leases", "", logId);
     if (event.type === "members") return this.#wake("members", "", logId);
     const named = this.#byTarget.named.size === 0 ? undefined : lowerNameOf(event);
     if (named !== undefined) this.#wake("named", named, logId);
@@ -96,6 +96,15 @@ export class WaitingWatches {
     this.#wake(event.type, event.name, logId);
     if (event.type === "service") this.#wake("services", "", logId);
     else this.#wakePrefixes("locks", event.name, logId);
+  }
+
+  wakeTopic(name: string, logId: LogId): void {
+    this.#wake("topic", name, logId);
+  }
+
+  /** Returns the topics for which something waits. */
+  topics(): string[] {
+    return [...this.#byTarget.topic.keys()];
   }
 
   /** Wakes all watches, because the state was replaced. */

@@ -1,4 +1,5 @@
 import { compareText } from "@dister/model/collections";
+import type { PublicMachineChange } from "@dister/model/consul-catalog";
 import { ServiceState } from "@dister/model/services";
 import { valueBytes } from "@dister/model/watches";
 import type { KvRecord, LogId, Service } from "@dister/types";
@@ -36,6 +37,7 @@ export class ServicesCopy implements Copy {
   readonly #machines = new Map<string, PublicMachine>();
   #machineList: readonly PublicMachine[] | undefined;
   readonly #changeListeners = new Set<(change: ServiceChange) => void>();
+  readonly #machineListeners = new Set<(change: PublicMachineChange) => void>();
   readonly #resetListeners = new Set<(logId: LogId) => void>();
 
   get names(): Iterable<string> {
@@ -72,7 +74,7 @@ export class ServicesCopy implements Copy {
   }
 
   apply(events: readonly WatchEvent[]): void {
-    this.#changeMachines(events);
+    for (const change of this.#changeMachines(events)) for (const listener of this.#machineListeners) listener(change);
     for (const ofService of byChange(events)) {
       const change = this.#change(ofService);
       for (const listener of this.#changeListeners) listener(change);
@@ -84,18 +86,27 @@ export class ServicesCopy implements Copy {
     return () => this.#changeListeners.delete(listener);
   }
 
+  onMachineChange(listener: (change: PublicMachineChange) => void): () => void {
+    this.#machineListeners.add(listener);
+    return () => this.#machineListeners.delete(listener);
+  }
+
   onReset(listener: (logId: LogId) => void): () => void {
     this.#resetListeners.add(listener);
     return () => this.#resetListeners.delete(listener);
   }
 
-  #changeMachines(events: readonly WatchEvent[]): void {
+  #changeMachines(events: readonly WatchEvent[]): PublicMachineChange[] {
+    const changes: PublicMachineChange[] = [];
     for (const { machine, record } of events.filter((event) => event.type === "machine")) {
+      const previous = this.#machines.get(machine) ?? null;
+      if ((record ?? previous) !== null) changes.push({ machine: record, previous });
       this.bytes += valueBytes(record) - valueBytes(this.#machines.get(machine));
       this.#machineList = undefined;
       if (record === null) this.#machines.delete(machine);
       else this.#machines.set(machine, record);
     }
+    return changes;
   }
 
   #change(events: readonly RecordEvent[]): ServiceChange {

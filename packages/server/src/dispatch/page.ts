@@ -27,6 +27,45 @@ export function pageOf<Item>(
   };
 }
 
+/**
+ * As {@link pageOf}, for a long list. It reads only the page, and one item on each side.
+ * @param from - the sorted items, from about the cursor `after` of the query on. It may include the item at that cursor.
+ */
+export function indexedPageOf<Item>(
+  from: Iterable<Item>,
+  { after, limit = LIMITS.pageKeysMax }: PageQuery,
+  cursorOf: (item: Item) => string | number,
+): Page<Item> {
+  const items: Item[] = [];
+  for (const item of from) {
+    if (after && items.length === 0 && !isAfter(cursorOf(item), after)) continue;
+    if (limit > 0 && items.length === limit) return { items, next: String(cursorOf(items.at(-1)!)) };
+    items.push(item);
+  }
+  return { items, next: null };
+}
+
+/**
+ * Iterates over the items whose names have a prefix, from the name `after` on.
+ * @param from - iterates over all items in the order of their names, from a name on.
+ */
+export function* withPrefix<Item extends { readonly name: string }>(
+  from: (name: string) => Iterable<Item>,
+  { prefix = "", after = "" }: { readonly prefix?: string | undefined; readonly after?: string | undefined },
+): Generator<Item> {
+  for (const item of from(compareText(after, prefix) > 0 ? after : prefix)) {
+    if (!item.name.startsWith(prefix)) return;
+    yield item;
+  }
+}
+
+/** Returns the cursor `after` of a list with numbers as cursors; undefined for the first page. */
+export function numericCursor(after: string | undefined): number | undefined {
+  if (!after) return undefined;
+  if (!/^\d+$/.test(after)) throw invalidArgument("after", after, "the value of next from the previous page");
+  return Math.min(Number(after), Number.MAX_SAFE_INTEGER);
+}
+
 /** As {@link pageOf}, for a short list that is not sorted yet. */
 export function sortedPageOf<Item>(
   items: Iterable<Item>,
@@ -46,7 +85,5 @@ export function containsText(fields: readonly string[], text: string): boolean {
 }
 
 function isAfter(cursor: string | number, after: string): boolean {
-  if (typeof cursor === "string") return compareText(cursor, after) > 0;
-  if (!/^\d+$/.test(after)) throw invalidArgument("after", after, "the value of next from the previous page");
-  return cursor > Number(after);
+  return typeof cursor === "string" ? compareText(cursor, after) > 0 : cursor > numericCursor(after)!;
 }

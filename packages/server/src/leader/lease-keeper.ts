@@ -142,11 +142,11 @@ export class LeaseKeeper {
     return Math.max(0, Math.ceil(Math.min(leftMs, awaitedMs)));
   }
 
-  /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
-  left(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
+  /** Handles `lease.left`: returns the time that each lease has left. @param only - their ids, or null for all leases. */
+  left(only: LeaseId | readonly LeaseId[] | null): [id: LeaseId, leftMs: number | null][] {
     const expiresMs = this.#started();
     const nowMs = this.#clock.nowMs();
-    const ids = only === null ? [...expiresMs.keys()] : [only].filter((id) => expiresMs.has(id));
+    const ids = only === null ? [...expiresMs.keys()] : [only].flat().filter((id) => expiresMs.has(id));
     return ids.map((id) => {
       const leftMs = Math.max(0, Math.floor(expiresMs.get(id)! - nowMs));
       return [id, Number.isFinite(leftMs) ? leftMs : null];

@@ -20,7 +20,7 @@ export interface MetricsSource {
    * Returns how much data each owner has stored in the cluster. An owner is the name of the token that wrote the data. The owner
    * closest to its quota comes first. A client node does not have this method.
    */
-  owners?(): readonly OwnerUsage[];
+  owners?(count: number): readonly OwnerUsage[];
   /** Number of connected members. */
   peersUp(): number;
   /** Requests that wait, run, or stream. */
@@ -188,7 +188,7 @@ export function ownerGauges(registry: Registry, source: MetricsSource): void {
       registers: [registry],
       collect() {
         this.reset();
-        for (const usage of source.owners?.().slice(0, OWNERS_MAX) ?? []) {
+        for (const usage of source.owners?.(OWNERS_MAX) ?? []) {
           for (const resource of RESOURCE_NAMES)
             this.set({ owner: usage.owner ?? "", resource }, usage[field][resource]);
         }

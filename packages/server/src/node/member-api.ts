@@ -110,7 +110,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
-    ...leaseHandlers({ state, reads, writes, claims, member, peers, clock }),
+    ...leaseHandlers({ state, reads, writes, hasStateVersion, claims, member, peers, clock }),
     ...serviceHandlers({ state, reads: serviceReads, member, writes, watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),

@@ -305,7 +305,7 @@ export class MemberNode {
         problems: () => this.#problems.list(),
         keyCount: () => parts.state.kvCount(),
         stateBytes: () => parts.state.stateBytes(),
-        owners: () => fullestOwners(parts.state),
+        owners: (count) => fullestOwners(parts.state, count),
         peersUp: () => this.#peersUp(),
         openRequests: () => this.#api.dispatcher.openCount,
         accounts: this.accounts,

@@ -2,7 +2,7 @@ import { type Member, ROLE } from "@dister/types";
 import type { Finding } from "@dister/types/internal";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { clientLimitProblems } from "../features/client-nodes/client-limit.ts";
-import { fullestOwners } from "../features/owners/fullest-owners.ts";
+import { nearlyFullOwners } from "../features/owners/fullest-owners.ts";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
 import { accountProblems } from "../features/problems/limit-problems.ts";
 import {
@@ -55,7 +55,7 @@ export function memberProblemCollector(
     raft: member.status,
     stateBytes: state.stateBytes(),
     stateBytesMax: options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
-    owners: fullestOwners(state),
+    owners: nearlyFullOwners(state),
     sizes: state.sizes(),
     // A stale state is left out, because it would raise alerts for services that have recovered.
     ...(member.isRemoved || member.freshness.isStale

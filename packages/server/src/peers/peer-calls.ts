@@ -202,14 +202,14 @@ export const PEER_CALLS = Object.freeze({
     timeoutMs: 1_500,
   },
   /**
-   * Returns the milliseconds until a lease expires, or until each lease does if the request is null. The time is null for a lease
-   * without a TTL. An unknown lease is omitted.
+   * Returns the milliseconds until each of the named leases expires, or each lease if the request is null. The time is null for a
+   * lease without a TTL. An unknown lease is omitted. A leader of 0.6.0 refuses a list.
    */
   "lease.left": {
     from: "member",
     at: "leader",
     readBarrier: true,
-    request: z.int().min(0).nullable(),
+    request: z.union([z.int().min(0), z.array(z.int().min(0)).max(LIMITS.pageKeysMax)]).nullable(),
     reply: reply<readonly (readonly [id: LeaseId, leftMs: number | null])[]>(),
     timeoutMs: 3_000,
   },

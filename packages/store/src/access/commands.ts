@@ -159,7 +159,7 @@ export function authorizedCaller(state: AccessState, given: Authorization, wallM
 }
 
 /**
- * Adds and deletes tokens. It reads the other tokens only if it deletes that of an administrator.
+ * Adds and deletes tokens.
  * @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`.
  */
 function changeTokens({ state }: Context, { added = [], deleted = [] }: { added?: Token[]; deleted?: Token[] }): void {
@@ -168,8 +168,8 @@ function changeTokens({ state }: Context, { added = [], deleted = [] }: { added?
   const turnsOn = tokens.size === 0;
   assertRolesExist(added, access);
   if (turnsOn || deleted.some((token) => isLastingAdmin(token, access))) {
-    const kept = [...tokens.values()].filter((token) => !deleted.includes(token));
-    assertAdminRemains([...kept, ...added], access);
+    const keepsAdmin = tokens.lastingAdmins(access.roles).some((token) => !deleted.includes(token));
+    assertAdminRemains(keepsAdmin || added.some((token) => isLastingAdmin(token, access)));
   }
   const bytesOf = (some: Token[]): number => some.reduce((sum, token) => sum + tokenBytes(token), 0);
   assertSize("tokens", tokens.bytes + bytesOf(added) - bytesOf(deleted), LIMITS.tokensBytesMax);
@@ -190,9 +190,9 @@ function revised(name: string, content: StoredRole | undefined): Revised {
 }
 
 function setRoles({ state }: Context, roles: Access["roles"]): void {
-  const tokens = [...state.tokens.values()];
-  assertRolesExist(tokens, { roles });
-  if (tokens.length > 0) assertAdminRemains(tokens, { roles });
+  const { tokens } = state;
+  assertRolesExist(tokens.withRoleOutside(roles), { roles });
+  if (tokens.size > 0) assertAdminRemains(!tokens.lastingAdmins(roles).next().done);
   assertSize("roles", encode(ROLES, roles).length, LIMITS.rolesBytesMax);
   setAccess(state, { ...getAccess(state), roles, rulesIndex: state.applied.index, rulesLogId: state.appliedLogId });
 }
@@ -210,8 +210,8 @@ function assertRolesExist(tokens: readonly Token[], { roles }: Pick<Access, "rol
  * At least one admin token must never expire, because an expiry needs no command and so could not be refused. This rule also keeps
  * access control from being turned off.
  */
-function assertAdminRemains(tokens: readonly Token[], access: Pick<Access, "roles">): void {
-  if (tokens.some((token) => isLastingAdmin(token, access))) return;
+function assertAdminRemains(hasLastingAdmin: boolean): void {
+  if (hasLastingAdmin) return;
   throw conflict("adminRemains", "one token must keep the right admin and never expire");
 }
 

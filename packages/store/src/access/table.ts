@@ -117,6 +117,7 @@ export function getAccess({ access }: Pick<AccessState, "access">): Access {
 }
 
 export function setAccess({ access, tokens }: AccessState, row: AccessRow): void {
+  tokens.rolesChanged(getAccess({ access }).roles, row.roles);
   access.set(ONLY_ROW, { ...row, tokens });
 }
 

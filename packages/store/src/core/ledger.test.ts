@@ -32,3 +32,18 @@ test("the search for the largest user of a resource skips the owners that do not
   expect(ledger.largest("versions")).toBe("large");
   expect(new Set(used.mock.calls.flat())).toEqual(new Set(["small", "large"]));
 });
+
+test("the ranking of owners follows the default quotas as they grow with the fleet", () => {
+  let machineCount = 0;
+  const ledger = new Ledger(
+    (owner) => (owner === "own" ? { leases: 10_000 } : undefined),
+    () => machineCount,
+  );
+  ledger.add("default", "leases", 6_000);
+  ledger.add("own", "leases", 5_000);
+  ledger.add("claims", "claims", 0.4 * ledger.quota("claims", "claims"));
+  ledger.add("versions", "versions", 1);
+  expect([...ledger.owners()]).toEqual(["default", "own", "claims", "versions"]);
+  machineCount = 5_000;
+  expect([...ledger.owners()]).toEqual(["own", "claims", "default", "versions"]);
+});

@@ -10,6 +10,8 @@ import {
   type Resource,
 } from "@dister/types/internal";
 import { busy, Rejection } from "./command.ts";
+import { FullnessRanking } from "./fullness-ranking.ts";
+import { Ranking } from "./ranking.ts";
 
 /**
  * The name of the token that owns a record. It is undefined for records that the cluster wrote itself, or that were written while
@@ -38,8 +40,15 @@ const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
  */
 export class Ledger {
   readonly #used = new Map<Owner, Record<Resource, number>>();
-  /** For each resource, the owners that use it. */
-  readonly #users = byResource(() => new Set<Owner>());
+  /** For each resource, the owners that use it, by their usage. */
+  readonly #users = byResource(
+    (resource) =>
+      new Ranking<Owner>(
+        (owner) => this.used(owner)[resource],
+        (a, b) => compareText(b ?? "", a ?? ""),
+      ),
+  );
+  readonly #byFullness = new FullnessRanking(this);
   readonly #total = { ...NOTHING };
   /** Returns the resource limits that are configured for an owner (a token name), and that replace the default limits. */
   readonly #overrides: Overrides;
@@ -77,9 +86,14 @@ export class Ledger {
     return { owner: owner ?? null, used: { ...this.used(owner) }, quota };
   }
 
-  /** The owners that use something, in no defined order. */
-  owners(): Owner[] {
-    return [...this.#used.keys()];
+  /** Iterates over the owners that use something, starting with the one that is closest to a limit of its quota. */
+  owners(): Generator<Owner> {
+    return this.#byFullness.owners();
+  }
+
+  /** Call this when the quota of an owner may have changed. */
+  quotaChanged(owner: string): void {
+    if (this.#used.has(owner)) this.#byFullness.changed(owner);
   }
 
   /** Adds `amount` to an owner's usage of a resource, and to the total. The amount is negative when something is removed. */
@@ -87,10 +101,13 @@ export class Ledger {
     if (amount === 0) return;
     const used = this.#used.getOrInsertComputed(owner, () => ({ ...NOTHING }));
     this.#total[resource] += amount;
-    if (used[resource] === 0) this.#users[resource].add(owner);
     used[resource] += amount;
     if (used[resource] === 0) this.#users[resource].delete(owner);
-    if (used[resource] === 0 && isNothing(used)) this.#used.delete(owner);
+    else this.#users[resource].changed(owner);
+    if (used[resource] === 0 && isNothing(used)) {
+      this.#used.delete(owner);
+      this.#byFullness.delete(owner);
+    } else this.#byFullness.changed(owner);
   }
 
   /**
@@ -121,11 +138,8 @@ export class Ledger {
 
   /** Returns the owner that uses the most of a resource. Call it only while the resource is in use. */
   largest(resource: Resource): Owner {
-    return [...this.#users[resource]].reduce((largest, owner) => {
-      const order =
-        this.used(owner)[resource] - this.used(largest)[resource] || compareText(owner ?? "", largest ?? "");
-      return order > 0 ? owner : largest;
-    });
+    const [owner] = this.#users[resource].names();
+    return owner;
   }
 }
 

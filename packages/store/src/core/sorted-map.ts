@@ -30,6 +30,12 @@ export class SortedMap<Value extends { readonly name: string }> {
     this.#byName.delete(name);
   }
 
+  /** Iterates from the first value whose name is not before `name`. The map must not change in the meantime. */
+  from(name: string): Generator<Value> {
+    // The comparison reads only the name.
+    return this.#sorted.from({ name } as Value);
+  }
+
   /** Returns the values sorted by name. Later changes do not affect the result. */
   values(): Value[] {
     return this.#sorted.values();

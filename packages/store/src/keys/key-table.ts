@@ -1,6 +1,9 @@
+import { compareText } from "@dister/model/collections";
+import { isReservedKey } from "@dister/model/keys";
 import type { KvRecord } from "@dister/types";
 import { textBytes } from "../core/ledger.ts";
 import type { RowChange } from "../core/table.ts";
+import { BlockOwners } from "./block-owners.ts";
 import { KeyBlock } from "./key-block.ts";
 import type { KeyRange } from "./key-range.ts";
 import { blockChanges, type SavedBlock } from "./key-rows.ts";
@@ -15,6 +18,7 @@ import { Listings } from "./listings.ts";
  * modified: it is copied first.
  */
 export class KeyTable extends KeyView {
+  readonly owners = new BlockOwners();
   readonly #listings = new Listings();
   /** The blocks that changed since the last checkpoint, by their lower bound. An empty block means that its row is deleted. */
   #changedBlocks = new Map<string, KeyBlock>();
@@ -45,6 +49,7 @@ export class KeyTable extends KeyView {
     if (found < 0) this.#size++;
     const position = block.put(found, record);
     this.#largeChanged(key, oldLarge, block.largeValue(position));
+    this.owners.add(block, record.owner);
     if (block.isFull) this.#divide(at, position);
     this.#added = found < 0 ? key : "";
   }
@@ -58,6 +63,7 @@ export class KeyTable extends KeyView {
     const upper = block.slice(cut, block.count, isInOrder);
     this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(upper));
     this.bounds.splice(at + 1, 0, this.blocks[at + 1]!.from);
+    for (const half of this.blocks.slice(at, at + 2)) this.owners.read(half);
   }
 
   delete(key: string): void {
@@ -69,8 +75,26 @@ export class KeyTable extends KeyView {
     this.#size--;
     block.remove(found);
     if (block.count > 0 || at === 0) return;
+    this.owners.read(block);
     this.blocks.splice(at, 1);
     this.bounds.splice(at, 1);
+  }
+
+  /** See `StateReader.kvOfOwner`. */
+  ofOwner(owner: string, after: string, readMax: number): { records: KvRecord[]; next: string | undefined } {
+    const records: KvRecord[] = [];
+    let readCount = 0;
+    for (const bound of this.owners.bounds(owner, this.bounds[this.blockOf(after)]!)) {
+      const block = this.blocks[this.blockOf(bound)]!;
+      for (let position = 0; position < block.count; position++) {
+        const key = block.key(position);
+        if (compareText(key, after) <= 0) continue;
+        if (block.attributes(position)?.owner === owner && !isReservedKey(key))
+          records.push(block.record(position, key));
+        if (++readCount >= readMax) return { records, next: key };
+      }
+    }
+    return { records, next: undefined };
   }
 
   /** Returns the rows that changed since the previous call, for the next checkpoint. Later changes do not affect the result. */

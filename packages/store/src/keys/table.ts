@@ -31,6 +31,7 @@ export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
       for (let position = 0; position < block.count; position++) {
         const attributes = block.attributes(position);
         state.ledger.add(attributes?.owner, "bytes", block.keyBytes(position) + messageBytes(attributes?.message));
+        state.keys.owners.add(block, attributes?.owner);
         if (attributes?.lease !== undefined) attach(state, block.record(position));
       }
     }

@@ -3,16 +3,16 @@ import type { Lease, LeaseId, Lock } from "@dister/types";
 import { ANONYMOUS, stateVersionOf } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
-import type { RowMap } from "../core/row-map.ts";
 import { deleteKeys, type KeysState, putKey } from "../keys/key-changes.ts";
 import { deleteInstances } from "../services/apply-services.ts";
 import { endAgentLeases } from "../services/machine-changes.ts";
 import type { ServicesState } from "../services/services.ts";
+import type { Leases } from "./leases.ts";
 import type { Locks } from "./locks.ts";
 
 /** The leases, and everything that can depend on one. */
 export interface LeasesState extends KeysState, ServicesState {
-  readonly leases: RowMap<LeaseId, Lease>;
+  readonly leases: Leases;
   readonly locks: Locks;
   /** The leases that may have become unused during the current command. `endUnusedLeases` checks them afterward. */
   readonly vacatedLeases: Set<LeaseId>;

@@ -1,6 +1,6 @@
 import { type Lease, type LeaseId, LIMITS, type Lock, type LogId } from "@dister/types";
 import type { LockClaim, LockOperation } from "@dister/types/internal";
-import type { Attachments } from "../core/attachments.ts";
+import { Attachments } from "../core/attachments.ts";
 import { busy } from "../core/command.ts";
 import { type Owner, type Tally, textBytes } from "../core/ledger.ts";
 import type { Rows } from "../core/row-map.ts";
@@ -34,6 +34,7 @@ export class Locks {
   readonly #ofLease: Attachments;
   /** The names of the locks that have a delay. */
   readonly #delayed = new Set<string>();
+  readonly #delayedBy = new Attachments<string>();
   readonly #ledger: Tally;
   readonly #leases: { get(id: LeaseId): Lease | undefined };
 
@@ -56,6 +57,11 @@ export class Locks {
     return this.#byName.values();
   }
 
+  /** Iterates from the first lock whose name is not before `name`. */
+  from(name: string): IteratorObject<Lock> {
+    return this.#byName.from(name);
+  }
+
   /** Names of the locks that a lease holds or waits for. */
   ofLease(lease: LeaseId): string[] {
     return this.#ofLease.of(lease);
@@ -72,7 +78,7 @@ export class Locks {
 
   /** Returns the names of the locks that cannot be granted for a while (a lock delay) because a lease of this owner lost them. */
   delayedBy(owner: string): string[] {
-    return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayOwner === owner);
+    return this.#delayedBy.of(owner);
   }
 
   /** @throws Rejection `DISTER_ERR_BUSY` if the lock already has the maximum number of claims. */
@@ -157,6 +163,8 @@ export class Locks {
     // A delay counts as a claim of its owner. It outlives its lease, and would otherwise count toward nobody's quota.
     if (this.#delayed.has(name)) countClaim(this.#ledger, this.get(name)!.delayOwner, { name, value: "" }, -1);
     if (delayedUntilMs > 0) countClaim(this.#ledger, lock.delayOwner, { name, value: "" }, 1);
+    const oldDelayOwner = this.#delayed.has(name) ? this.get(name)!.delayOwner : undefined;
+    this.#delayedBy.move(name, oldDelayOwner, delayedUntilMs > 0 ? lock.delayOwner : undefined);
     if (delayedUntilMs > 0) this.#delayed.add(name);
     else this.#delayed.delete(name);
     if (claims.length > 0 || delayedUntilMs > 0) {

@@ -1,5 +1,5 @@
 import { escapedId, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
-import { machineKeyOf, machineKeys } from "@dister/model/services";
+import { machineKeys } from "@dister/model/services";
 import { LIMITS, type ServiceInstance } from "@dister/types";
 import type { InstanceName, MachineRenameCommand } from "@dister/types/internal";
 import { conflict, Rejection } from "../core/command.ts";
@@ -27,8 +27,8 @@ export function renameMachine(command: Rename, context: Context): number {
 
   const keys = machineKeys({ ...old, aliases: [] });
   const renamed = services
-    .find((instance) => keys.includes(machineKeyOf(instance)))
-    .map((one) => ({ ...one, next: underNewName(one.service, services.instance(one)!, command) }));
+    .onMachine(keys)
+    .map(({ service, instance }) => ({ service, id: instance.id, next: underNewName(service, instance, command) }));
   const byService = Map.groupBy(renamed, ({ service }) => service);
   for (const instances of byService.values()) assertFreeIds(context, instances);
 

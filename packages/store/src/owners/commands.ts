@@ -16,6 +16,7 @@ import {
 import { deleteMachine } from "../machines/commands.ts";
 import type { RequestIds } from "../requests/request-ids.ts";
 import { deleteInstances, deleteServices } from "../services/apply-services.ts";
+import { nameOf } from "../services/services.ts";
 import { handOverKeys, handOverServices, handOverVersions } from "./hand-over.ts";
 
 type OwnersState = LeasesState & { readonly requests: RequestIds };
@@ -63,7 +64,7 @@ export const OWNER_COMMANDS: CommandDefinitions<OwnerRemoveCommand["type"], Owne
 
 function endSomeLeases(context: Context, owner: string): number {
   const { state } = context;
-  const own = [...state.leases.values()].filter((lease) => lease.owner === owner).sort((a, b) => a.id - b.id);
+  const own = state.leases.ofOwner(owner);
   const ended: Lease[] = [];
   let records = 0;
   for (const lease of own) {
@@ -89,8 +90,7 @@ function shortenSomeDelays(context: Context, owner: string): number {
 }
 
 function deleteSomeInstances(context: Context, owner: string): number {
-  const own = [...context.state.services.instanceRows.frozen()].filter(({ instance }) => instance.owner === owner);
-  const names = own.map(({ service, instance }) => ({ service, id: instance.id }));
+  const names = context.state.services.ofOwner(owner).map(nameOf);
   const keyed = names.map((name) => ({ name, key: instanceKey(name) })).sort((a, b) => compareText(a.key, b.key));
   return deleteInstances(
     context,
@@ -99,15 +99,13 @@ function deleteSomeInstances(context: Context, owner: string): number {
 }
 
 function deleteSomeMachines(context: Context, owner: string): number {
-  const own = context.state.machines.values().filter((machine) => machine.owner === owner);
+  const own = context.state.machines.ofOwner(owner);
   return own.slice(0, STEP_MACHINES).reduce((count, machine) => count + deleteMachine(context, machine), 0);
 }
 
 /** Deletes a batch of the owner's empty services. A service stays while it contains instances of other owners. */
 function deleteSomeServices(context: Context, owner: string): number {
-  const empty = context.state.services
-    .values()
-    .filter(({ record, instances }) => record.owner === owner && instances.size === 0);
+  const empty = context.state.services.recordsOfOwner(owner).filter(({ instances }) => instances.size === 0);
   return deleteServices(
     context,
     empty.slice(0, STEP_RECORDS).map(({ record }) => record.name),

@@ -42,9 +42,9 @@ export function handOverVersions({ versions, membership }: State, owner: string)
 /** Does the same for all instances and services of an owner. @returns their number. */
 export function handOverServices({ services, membership }: State, owner: string): number {
   if (stateVersionOf(membership) < HAND_OVER_VERSION) return 0;
-  const hasHeir = (record: Parameters<typeof heirOf>[0]) => record.owner === owner && heirOf(record) !== undefined;
-  const instances = [...services.instanceRows.frozen()].filter(({ instance }) => hasHeir(instance));
-  const records = services.values().flatMap(({ record }) => (hasHeir(record) ? [record] : []));
+  const hasHeir = (record: Parameters<typeof heirOf>[0]) => heirOf(record) !== undefined;
+  const instances = services.ofOwner(owner).filter(({ instance }) => hasHeir(instance));
+  const records = services.recordsOfOwner(owner).flatMap(({ record }) => (hasHeir(record) ? [record] : []));
   for (const one of instances)
     services.setInstance({ ...one, instance: { ...one.instance, owner: one.instance.author! } });
   for (const record of records) services.setRecord({ ...record, owner: record.author! });

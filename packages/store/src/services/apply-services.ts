@@ -15,6 +15,7 @@ import { asAbsent, withMode, withResult } from "./instance-changes.ts";
 import { withKeptMode } from "./kept-modes.ts";
 import { onItsMachine } from "./on-its-machine.ts";
 import { type Context, ServiceEdit } from "./service-edit.ts";
+import { nameOf } from "./services.ts";
 
 // The exported functions return the number of changed services, instances, or checks.
 
@@ -124,10 +125,14 @@ export function changeInstances<Change extends InstanceName>(
 /** Removes the instances that have been critical or expired for too long, and ends each last resort whose time is over. */
 function forgetInstances(context: Context): void {
   const { services, logTimeMs } = context.state;
-  const isOver = (instance: ServiceInstance): boolean => isLastResortOver(instance, logTimeMs);
-  const forgotten = services.find((one, service) =>
-    one.expired ? isExpiredForGood(one, logTimeMs) : isForgotten(one, service, logTimeMs),
-  );
-  deleteInstances(context, forgotten);
-  changeInstances(context, services.find(isOver), (old, service) => afterEvent(context, service, old, "timeUp"));
+  const forgotten = services
+    .due(logTimeMs)
+    .filter(({ service, instance }) =>
+      instance.expired
+        ? isExpiredForGood(instance, logTimeMs)
+        : isForgotten(instance, services.get(service)!.record, logTimeMs),
+    );
+  deleteInstances(context, forgotten.map(nameOf));
+  const over = services.due(logTimeMs).filter(({ instance }) => isLastResortOver(instance, logTimeMs));
+  changeInstances(context, over.map(nameOf), (old, service) => afterEvent(context, service, old, "timeUp"));
 }

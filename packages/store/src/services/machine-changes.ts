@@ -2,7 +2,7 @@
 
 import { compareText } from "@dister/model/collections";
 import { NODE_CHECKS_SERVICE, unescapedId } from "@dister/model/consul-catalog";
-import { isAway, isMachineForgotten, machineChecksResult } from "@dister/model/services";
+import { isAway, machineChecksResult } from "@dister/model/services";
 import type { ChangeEvent, Lease } from "@dister/types";
 import type { InstanceChange, InstanceName, Machine } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
@@ -100,7 +100,9 @@ function instancesOfNode({ state: { machines, services } }: Context, name: strin
  * @returns the number of changed instances.
  */
 export function updateDrains(context: Context): number {
-  return changeInstances(context, withWrongDrain(context), (old, settings) => onItsMachine(context, settings, old));
+  return changeInstances(context, context.state.services.withWrongDrain(), (old, settings) =>
+    onItsMachine(context, settings, old),
+  );
 }
 
 /** Removes a machine, and the instances of its agent (the node on that machine). The caller must end the machine's lease. */
@@ -110,14 +112,14 @@ export function removeMachine(context: Context, { name, agent, mode }: Machine):
   if (mode === "active") return;
   // Keep the instances of a removed machine drained, by making the drain their own. A machine that has left must not get requests
   // again.
-  changeInstances(context, withWrongDrain(context), ({ machineDrained: _drained, ...instance }) => instance);
+  changeInstances(
+    context,
+    context.state.services.withWrongDrain(),
+    ({ machineDrained: _drained, ...instance }) => instance,
+  );
 }
 
 export function removeForgottenMachines(context: Context): void {
   const { machines, logTimeMs } = context.state;
-  for (const machine of machines.values()) if (isMachineForgotten(machine, logTimeMs)) removeMachine(context, machine);
-}
-
-function withWrongDrain({ state }: Context): InstanceName[] {
-  return state.services.find((one) => (one.machineDrained ?? false) !== state.machines.drains(one));
+  for (const machine of machines.forgotten(logTimeMs)) removeMachine(context, machine);
 }

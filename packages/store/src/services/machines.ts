@@ -1,8 +1,9 @@
 import { compareText, SortedList } from "@dister/model/collections";
-import { machineKeyOf, machineKeys } from "@dister/model/services";
+import { machineDeadlineOf, machineKeyOf, machineKeys } from "@dister/model/services";
 import type { LeaseId, Membership } from "@dister/types";
 import { type InstanceSpec, type Machine, stateVersionOf } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
+import { Deadlines } from "../core/deadlines.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
@@ -34,7 +35,7 @@ export function limitedBytes({
   return machines.bytes - agentCount * MACHINE_BYTES;
 }
 
-/** Stores all machines, indexed by name (ignoring case), by agent, by lease, and by address. */
+/** Stores all machines, indexed by name (ignoring case), by agent, by lease, by address, and by owner. */
 export class Machines {
   /** The estimated memory of all machine records, in bytes: the sum of {@link machineBytes}. */
   bytes = 0;
@@ -43,16 +44,18 @@ export class Machines {
   readonly #byLease = new Map<LeaseId, Machine>();
   /** The ids of the agents at each address. */
   readonly #agentsAt = new Attachments<string>();
-  /**
-   * The number of drained machines for each name, alias, or agent by which an instance can be matched to a machine; see
-   * `machineKeys`.
-   */
-  readonly #drained = new Map<string, number>();
+  /** The names of the drained machines, for each name, alias, or agent that ties an instance to them; see `machineKeys`. */
+  readonly #drained = new Attachments<string>();
+  readonly #ofOwner = new Attachments<string>();
+  readonly #deadlines = new Deadlines();
+  readonly #onDrainChange: (key: string) => void;
   readonly #ledger: Tally;
   readonly #sorted = new SortedList<Machine>((a, b) => compareText(a.name, b.name));
   #values: readonly Machine[] | undefined;
 
-  constructor(ledger: Tally) {
+  /** @param onDrainChange - is called with a key of `machineKeys` when {@link drains} may have changed for the instances with that key. */
+  constructor(ledger: Tally, onDrainChange: (key: string) => void) {
+    this.#onDrainChange = onDrainChange;
     this.#ledger = ledger;
   }
 
@@ -94,7 +97,22 @@ export class Machines {
 
   /** Whether an instance is on a drained machine. */
   drains(instance: InstanceSpec): boolean {
-    return this.#drained.size > 0 && this.#drained.has(machineKeyOf(instance));
+    return this.#drained.count(machineKeyOf(instance)) > 0;
+  }
+
+  /** Returns the drained machines that have this key among their `machineKeys`, sorted by name. */
+  drainedWith(key: string): Machine[] {
+    return this.#sortedByName(this.#drained.of(key));
+  }
+
+  /** Returns the machines of an owner, sorted by name. */
+  ofOwner(owner: string): Machine[] {
+    return this.#sortedByName(this.#ofOwner.of(owner));
+  }
+
+  /** Returns the machines that have been away for too long at a log time, sorted by name. */
+  forgotten(nowMs: number): Machine[] {
+    return this.#sortedByName(this.#deadlines.due(nowMs));
   }
 
   /** Adds or replaces the machine with this name, or removes it if `machine` is null. */
@@ -113,15 +131,32 @@ export class Machines {
     if (machine?.lease !== undefined) this.#byLease.set(machine.lease, machine);
     if (machine !== null) this.#count(machine, 1);
     if (old !== undefined) this.#count(old, -1);
+    this.#ofOwner.move(name.toLowerCase(), old?.owner, machine?.owner);
+    this.#deadlines.set(name.toLowerCase(), machine === null ? undefined : machineDeadlineOf(machine));
+    this.#replaceDrains(name.toLowerCase(), drainedKeys(old), drainedKeys(machine));
+  }
+
+  #replaceDrains(name: string, oldKeys: readonly string[], keys: readonly string[]): void {
+    for (const key of oldKeys.filter((one) => !keys.includes(one))) {
+      this.#drained.delete(key, name);
+      this.#onDrainChange(key);
+    }
+    for (const key of keys.filter((one) => !oldKeys.includes(one))) {
+      this.#drained.add(key, name);
+      this.#onDrainChange(key);
+    }
+  }
+
+  #sortedByName(names: readonly string[]): Machine[] {
+    return names.map((name) => this.get(name)!).sort((a, b) => compareText(a.name, b.name));
   }
 
   #count(machine: Machine, sign: 1 | -1): void {
     this.bytes += sign * machineBytes(machine);
     this.#ledger.add(machine.owner, "bytes", sign * machineBytes(machine));
-    for (const key of machine.mode === "active" ? [] : machineKeys(machine)) {
-      const count = (this.#drained.get(key) ?? 0) + sign;
-      if (count > 0) this.#drained.set(key, count);
-      else this.#drained.delete(key);
-    }
   }
+}
+
+function drainedKeys(machine: Machine | null | undefined): string[] {
+  return machine && machine.mode !== "active" ? machineKeys(machine) : [];
 }

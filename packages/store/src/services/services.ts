@@ -1,9 +1,10 @@
 import { compareText } from "@dister/model/collections";
 import { nodeNameOf } from "@dister/model/consul-catalog";
-import { instanceKey, isInDoubt, ServiceState } from "@dister/model/services";
+import { deadlineOf, instanceKey, isHealthy, isInDoubt, machineKeyOf, ServiceState } from "@dister/model/services";
 import { type LeaseId, LIMITS, type ServiceInstance } from "@dister/types";
 import { CHECK_TIMING, type InstanceName, type ServiceRecord, type Writers } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
+import { Deadlines } from "../core/deadlines.ts";
 import type { LeaseIds } from "../core/fields.ts";
 import type { LedgerState, Tally } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
@@ -50,6 +51,8 @@ export interface ServicesState extends LeaseIds, LedgerState {
 export class StoredService extends ServiceState {
   /** The total size of the JSON definitions of this service's instances, in bytes. */
   bytes = 0;
+  /** The number of instances that are in use. */
+  inUseCount = 0;
   readonly lastResorts = new LastResorts();
 }
 
@@ -61,8 +64,8 @@ export interface StoredInstance {
 }
 
 /**
- * Stores all services and their instances, with indexes of the instances by lease, by agent, and by node. Every instance belongs to a
- * stored service. Every change is reported to the `Ledger`, which tracks the resource usage of each token.
+ * Stores all services and their instances, with indexes of the instances by lease, agent, node, machine, owner, and deadline. Every
+ * instance belongs to a stored service. Every change is reported to the `Ledger`, which tracks the resource usage of each token.
  */
 export class Services {
   readonly #records = new SortedMap<ServiceRecord>();
@@ -73,9 +76,18 @@ export class Services {
   readonly #ofLease: Attachments;
   readonly #ofAgent = new Attachments<string>();
   readonly #atNode = new Attachments<string>();
+  /** By `machineKeyOf`. */
+  readonly #onMachine = new Attachments<string>();
+  readonly #ofOwner = new Attachments<string>();
+  readonly #recordsOfOwner = new Attachments<string>();
+  readonly #deadlines = new Deadlines();
+  /** The instances whose field `machineDrained` differs from the mode of their machine. */
+  readonly #wrongDrains = new Set<string>();
+  readonly #machines: Pick<Machines, "drains">;
   readonly #ledger: Tally;
 
-  constructor(ledger: Tally, ofLease: Attachments) {
+  constructor(ledger: Tally, ofLease: Attachments, machines: Pick<Machines, "drains">) {
+    this.#machines = machines;
     this.#ofLease = ofLease;
     this.#ledger = ledger;
   }
@@ -112,6 +124,17 @@ export class Services {
     return this.#records.values().map(({ name }) => this.get(name)!);
   }
 
+  /** Iterates from the first service whose name is not before `name`. */
+  from(name: string): IteratorObject<StoredService> {
+    return this.#records.from(name).map((record) => this.get(record.name)!);
+  }
+
+  /** Returns the services whose records belong to an owner, sorted by name. */
+  recordsOfOwner(owner: string): StoredService[] {
+    const names = this.#recordsOfOwner.of(owner).sort(compareText);
+    return names.map((name) => this.get(name)!);
+  }
+
   /** The instances that depend on a lease, in no defined order. */
   ofLease(lease: LeaseId): InstanceName[] {
     return this.#ofLease.of(lease).map((key) => nameOf(this.#instances.get(key)!));
@@ -130,12 +153,32 @@ export class Services {
     return this.#atNode.of(name).map((key) => this.#instances.get(key)!);
   }
 
-  /** Reads all instances, and returns those that match, sorted by service. */
-  find(matches: (instance: ServiceInstance, service: ServiceRecord) => boolean): InstanceName[] {
-    return this.values().flatMap(({ record, instances }) => {
-      const found = [...instances.values()].filter((instance) => matches(instance, record));
-      return found.map(({ id }) => ({ service: record.name, id }));
-    });
+  /** Returns the instances whose `machineKeyOf` is one of `keys`, sorted by service and position. */
+  onMachine(keys: readonly string[]): StoredInstance[] {
+    return this.#sorted([...new Set(keys)].flatMap((key) => this.#onMachine.of(key)));
+  }
+
+  /** Returns the instances of an owner, sorted by service and position. */
+  ofOwner(owner: string): StoredInstance[] {
+    return this.#sorted(this.#ofOwner.of(owner));
+  }
+
+  /** Returns the instances whose `deadlineOf` has come at a log time, sorted by service and position. */
+  due(nowMs: number): StoredInstance[] {
+    return this.#sorted(this.#deadlines.due(nowMs));
+  }
+
+  /**
+   * Returns the instances whose field `machineDrained` differs from the mode of their machine, sorted by service and position. They
+   * include each instance on a drained machine that is out of use by a mode of its own.
+   */
+  withWrongDrain(): InstanceName[] {
+    return this.#sorted([...this.#wrongDrains]).map(nameOf);
+  }
+
+  /** Call this when a machine with this key among its `machineKeys` has been drained, or is no longer drained. */
+  drainChanged(machineKey: string): void {
+    for (const key of this.#onMachine.each(machineKey)) this.#indexDrain(key, this.#instances.get(key)!.instance);
   }
 
   countOfLease(lease: LeaseId): number {
@@ -152,12 +195,19 @@ export class Services {
     this.#byName.set(name, service);
     this.#records.set(record);
     if (old === undefined) this.#spellings.add(name.toLowerCase(), name);
+    this.#recordsOfOwner.move(name, old?.owner, record.owner);
+    if (old?.forgetMs !== record.forgetMs) {
+      for (const [id, instance] of service.instances)
+        this.#deadlines.set(instanceKey({ service: name, id }), deadlineOf(instance, record));
+    }
     return service;
   }
 
   /** Removes a service that has no instances. */
   deleteRecord(name: string): void {
-    countService(this.#ledger, this.#records.get(name)!, -1);
+    const record = this.#records.get(name)!;
+    countService(this.#ledger, record, -1);
+    this.#recordsOfOwner.move(name, record.owner, undefined);
     for (const byName of [this.#byName, this.#records]) byName.delete(name);
     this.#spellings.delete(name.toLowerCase(), name);
   }
@@ -178,22 +228,42 @@ export class Services {
     else this.#instances.set(key, next);
     if (old?.instance.lease !== undefined) this.#ofLease.delete(Number(old.instance.lease), key);
     if (next?.instance.lease !== undefined) this.#ofLease.add(Number(next.instance.lease), key);
-    if (old?.instance.agent !== undefined) this.#ofAgent.delete(old.instance.agent, key);
-    if (next?.instance.agent !== undefined) this.#ofAgent.add(next.instance.agent, key);
-    const [oldNode, node] = [old, next].map((one) => one && nodeNameOf(one.instance));
-    if (oldNode !== node && oldNode !== undefined) this.#atNode.delete(oldNode.toLowerCase(), key);
-    if (oldNode !== node && node !== undefined) this.#atNode.add(node.toLowerCase(), key);
+    this.#ofAgent.move(key, old?.instance.agent, next?.instance.agent);
+    this.#atNode.move(
+      key,
+      old && nodeNameOf(old.instance).toLowerCase(),
+      next && nodeNameOf(next.instance).toLowerCase(),
+    );
+    this.#onMachine.move(key, old && machineKeyOf(old.instance), next && machineKeyOf(next.instance));
+    this.#ofOwner.move(key, old?.instance.owner, next?.instance.owner);
+    this.#indexDrain(key, next?.instance);
     const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
     if (next !== undefined) countInstance(this.#ledger, next, 1);
     if (old !== undefined) countInstance(this.#ledger, old, -1);
     const service = this.get(name.service)!;
     service.bytes += addedBytes;
+    if (old !== undefined && isHealthy(old.instance)) service.inUseCount--;
+    if (next !== undefined && isHealthy(next.instance)) service.inUseCount++;
+    this.#deadlines.set(key, next && deadlineOf(next.instance, service.record));
     if (old !== undefined && isInDoubt(old.instance)) service.lastResorts.delete(old.instance);
     if (next !== undefined && isInDoubt(next.instance)) service.lastResorts.add(next.instance);
     service.replace(name.id, next?.instance);
   }
+
+  #indexDrain(key: string, instance: ServiceInstance | undefined): void {
+    const isWrong = instance !== undefined && (instance.machineDrained ?? false) !== this.#machines.drains(instance);
+    if (isWrong) this.#wrongDrains.add(key);
+    else this.#wrongDrains.delete(key);
+  }
+
+  /** The order of an index depends on when a member has loaded its state, so no result may follow that order. */
+  #sorted(keys: readonly string[]): StoredInstance[] {
+    return keys
+      .map((key) => this.#instances.get(key)!)
+      .sort((a, b) => compareText(a.service, b.service) || a.instance.position - b.instance.position);
+  }
 }
 
-function nameOf({ service, instance }: StoredInstance): InstanceName {
+export function nameOf({ service, instance }: StoredInstance): InstanceName {
   return { service, id: instance.id };
 }

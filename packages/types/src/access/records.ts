@@ -118,6 +118,8 @@ export interface Tokens {
   /** Returns the tokens with this name, without reading the others. */
   named(name: string): Token[];
   values(): Iterable<Token>;
+  /** Iterates in the order of the ids, from the first that is not before `id`. */
+  from(id: string): Iterable<Token>;
 }
 
 /**
@@ -142,7 +144,7 @@ export interface Access {
 export const NO_ACCESS_CONTROL: Access = Object.freeze({
   rulesIndex: 0,
   rulesLogId: 0,
-  tokens: { size: 0, get: () => undefined, named: () => [], values: () => [] },
+  tokens: { size: 0, get: () => undefined, named: () => [], values: () => [], from: () => [] },
   roles: new Map(),
 });
 

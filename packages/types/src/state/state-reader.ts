@@ -1,7 +1,7 @@
 import type { OwnerUsage, StateSizes } from "../access/quotas.ts";
 import type { Access, CertifiedNode } from "../access/records.ts";
 import type { LeaseId, LogId } from "../base/ids.ts";
-import type { Membership } from "../cluster/membership.ts";
+import type { Member, Membership } from "../cluster/membership.ts";
 import type { TxnCommand } from "../keys/commands.ts";
 import type { KeyVersion, KvRecord } from "../keys/records.ts";
 import type { Lease, Lock } from "../leases/records.ts";
@@ -73,6 +73,15 @@ export interface ServiceChange {
   readonly isExpiry?: true;
 }
 
+/**
+ * An instance with the name of its service.
+ * @internal
+ */
+interface PlacedInstance {
+  readonly service: string;
+  readonly instance: ServiceInstance;
+}
+
 /** Changes after a log id. */
 export type Changes =
   | {
@@ -108,6 +117,7 @@ export interface StateDigest {
  * 4. Changes after a log id are complete, apart from marked gaps, or `compacted`. A restored snapshot emits no change events: it calls the reset
  *    listeners, and the history before it is compacted.
  * 5. A read of a prefix leaves out the reserved keys, unless the prefix starts with theirs, which is `@deploy/`.
+ * 6. An iterator reads the live state, so its caller must finish with it in the same turn.
  */
 export interface StateReader {
   /** Log id of the last applied entry, 0 for none. */
@@ -141,6 +151,15 @@ export interface StateReader {
    * @internal
    */
   kvHasMore(query: { prefix: string; after: string }): boolean;
+  /**
+   * Returns an owner's keys that sort after `after`, without the reserved keys. It reads only those keys and their neighbors, at most
+   * `readMax`. To continue, pass `next` as `after`; it is undefined at the end.
+   * @internal
+   */
+  kvOfOwner(query: { owner: string; after: string; readMax: number }): {
+    records: KvRecord[];
+    next: string | undefined;
+  };
   /** Number of all keys, including the reserved ones. */
   kvCount(): number;
   /**
@@ -162,6 +181,26 @@ export interface StateReader {
    */
   servicesNamed(lowerName: string): Service[];
   /**
+   * Iterates over the services from the first whose name is not before `name`.
+   * @internal
+   */
+  servicesFrom(name: string): IteratorObject<Service>;
+  /**
+   * Returns the number of a service's instances that are in use, in constant time.
+   * @internal
+   */
+  inUseCount(service: string): number;
+  /**
+   * Returns the instances whose `machineKeyOf` is `machineKey`, sorted by service and position.
+   * @internal
+   */
+  instancesOnMachine(machineKey: string): PlacedInstance[];
+  /**
+   * Returns the instances of an owner, sorted by service and position.
+   * @internal
+   */
+  instancesOfOwner(owner: string): PlacedInstance[];
+  /**
    * Returns one instance, in constant time.
    * @internal
    */
@@ -181,6 +220,16 @@ export interface StateReader {
    * @internal
    */
   machine(name: string): Machine | undefined;
+  /**
+   * Returns the first drained machine, by name, that has this key among its `machineKeys`.
+   * @internal
+   */
+  drainedMachine(machineKey: string): Machine | undefined;
+  /**
+   * Returns the members as the applied entries define them.
+   * @internal
+   */
+  appliedMembers(): readonly Member[];
   /** @internal */
   machineOfAgent(agent: string): Machine | undefined;
   /**
@@ -195,6 +244,11 @@ export interface StateReader {
   instancesOfAgent(agent: string): InstanceName[];
   /** Returns all leases that no command has ended, including those whose time is up. */
   leases(): Iterable<Lease>;
+  /**
+   * Iterates over the leases in the order of their ids, from `id`.
+   * @internal
+   */
+  leasesFrom(id: LeaseId): IteratorObject<Lease>;
   /** Returns a lease; undefined once a command has ended it. The passing of its TTL alone does not end it. */
   lease(id: LeaseId): Lease | undefined;
   /**
@@ -213,6 +267,16 @@ export interface StateReader {
   leaseHoldings(id: LeaseId): { readonly keys: string[]; readonly services: string[] };
   /** Returns all locks, sorted by name. */
   locks(): Lock[];
+  /**
+   * Iterates over the locks from the first whose name is not before `name`.
+   * @internal
+   */
+  locksFrom(name: string): IteratorObject<Lock>;
+  /**
+   * Returns the sorted names of the locks that the leases of an owner hold, wait for, or have delayed.
+   * @internal
+   */
+  locksOfOwner(owner: string): string[];
   /** Returns a lock; undefined if nobody holds it or waits for it, and no delay keeps it free. */
   lock(name: string): Lock | undefined;
   /**
@@ -243,10 +307,11 @@ export interface StateReader {
    */
   stateBytes(): number;
   /**
-   * Returns the owners that have records in the state, in no particular order. Null stands for the records without an owner.
+   * Iterates over the owners that have records in the state, starting with the one that is closest to a limit of its quota. Null
+   * stands for the records without an owner.
    * @internal
    */
-  owners(): (string | null)[];
+  owners(): IteratorObject<string | null>;
   /** @internal */
   usage(owner: string | null): OwnerUsage;
   /** @internal */
@@ -266,6 +331,11 @@ export interface StateReader {
   logTimeMs(): number;
   /** Subscribes to changes; returns the function that unsubscribes. */
   onChange(listener: (event: ChangeEvent) => void): () => void;
+  /**
+   * As {@link onChange}, for the changes of machines only.
+   * @internal
+   */
+  onMachineChange(listener: (change: MachineChange) => void): () => void;
   /**
    * Calls the listener after each applied batch with commands, before its changes; returns the function that unsubscribes.
    * @internal

@@ -33,7 +33,7 @@ type FleetReport = Pick<MemberStatus, "owners" | "clients">;
 
 /** Returns the part of the status whose cost grows with the number of machines. */
 export function fleetReport({ state, clients }: StatusReportParts): FleetReport {
-  return { owners: fullestOwners(state).slice(0, OWNERS_MAX), clients: clients.connected.length };
+  return { owners: fullestOwners(state, OWNERS_MAX), clients: clients.connected.length };
 }
 
 /** Returns the content of `GET /api/v1/cluster/status`. */

@@ -3,11 +3,17 @@
 import { isIP } from "node:net";
 import { nodeOfToken } from "@dister/model/access";
 import { compareText } from "@dister/model/collections";
-import { isAway, isHealthy, machineKeyOf, machineKeys, memberMachine } from "@dister/model/services";
-import type { Member, NodeId, ServiceInstance, StateReader, Transport } from "@dister/types";
-import { conflict, type Machine, type OperationInput, type OperationReply } from "@dister/types/internal";
+import { isAway, isHealthy, machineKeys, memberMachine } from "@dister/model/services";
+import type { Member, NodeId, StateReader, Transport } from "@dister/types";
+import {
+  conflict,
+  type Machine,
+  nodeTokenName,
+  type OperationInput,
+  type OperationReply,
+} from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
-import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { Handlers } from "../../dispatch/call.ts";
 import { containsText, pageOf } from "../../dispatch/page.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
@@ -32,29 +38,18 @@ interface MachineParts {
 type MachineView = OperationReply<"machine.list">["items"][number];
 type KnownMachine = Omit<MachineView, "services"> & { readonly keys: readonly string[] };
 
-/** An instance, with the name of its service and the number of instances that the service has in use. */
-interface Placed {
-  readonly service: string;
-  readonly instance: ServiceInstance;
-  readonly inUseCount: number;
-}
-
 export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, "machine.leave"> {
   const { state, members, reads, writes } = parts;
   return {
     "machine.list": async ({ query }, call) => {
       await reads.ready("local");
-      const known = (await knownMachines(parts)).filter((machine) => matches(machine, query));
+      const known = (await knownMachines(parts, query.name)).filter((machine) => matches(machine, query));
       const { items, next } = pageOf(known, query, ({ name, address }) => `${name} ${address}`);
-      const byKey = await instancesByKey(state, new Set(items.flatMap(({ keys }) => keys)), call);
       const policy = call.auth.confirm();
-      const isReadable = ({ service }: Placed) => policy.allows({ right: "service:read", name: service }, state);
+      const isReadable = (service: string) => policy.allows({ right: "service:read", name: service }, state);
       const views: MachineView[] = [];
       for (const { keys, ...machine } of items) {
-        views.push({
-          ...machine,
-          services: servicesOf(keys.flatMap((key) => byKey.get(key) ?? []).filter(isReadable)),
-        });
+        views.push({ ...machine, services: servicesOf(state, keys).filter(({ name }) => isReadable(name)) });
         if (call.isBusy) await call.turn();
       }
       return call.accept(reads.answer({ items: views, next, total: known.length }, "local"));
@@ -76,9 +71,8 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
       // Collect all instances of the machine, not only changed ones: a repeated drain changes nothing, but must wait for the same
       // callers.
       const keys = machineKeys({ name, aliases: [], ...state.machine(name), ...member });
-      const byKey = await instancesByKey(state, new Set(keys), call);
       const changes = keys
-        .flatMap((key) => byKey.get(key) ?? [])
+        .flatMap((key) => state.instancesOnMachine(key))
         .map(({ service, instance }) => ({ service, id: instance.id, mode }));
       return withPropagation(parts.propagation, call, { written, changes, minWaitMs });
     },
@@ -103,18 +97,23 @@ function assertOneMachine(name: string, { self, members, transport }: MachinePar
   throw conflict("nameFree", reason);
 }
 
-/** Returns all machines that are known from tokens, the table of machines, or the membership, sorted by name. */
-async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
+/**
+ * Returns the machines that are known from tokens, the table of machines, or the membership, sorted by name.
+ * @param only - a name. With it, the result lacks the other machines that are no members.
+ */
+async function knownMachines(parts: MachineParts, only: string | undefined): Promise<KnownMachine[]> {
   const { self, state, members, transport } = parts;
   const byName = new Map<string, KnownMachine>();
-  for (const token of state.access().tokens.values()) {
+  const { tokens } = state.access();
+  for (const token of only === undefined ? tokens.values() : tokens.named(nodeTokenName(only.toLowerCase()))) {
     const name = nodeOfToken(token);
     if (name === undefined) continue;
     const owner = token.name;
     const role = roleName(token.node!.role);
     byName.set(name, { name, address: "", role, state: "away", mode: "active", owner, keys: [] });
   }
-  for (const machine of state.machines()) byName.set(machine.name.toLowerCase(), knownMachine(machine));
+  const records = only === undefined ? state.machines() : [state.machine(only) ?? []].flat();
+  for (const machine of records) byName.set(machine.name.toLowerCase(), knownMachine(machine));
   // Members on one host may share a name, and are then one machine.
   const ofMembers = new Map<string, KnownMachine>();
   for (const member of members()) {
@@ -162,33 +161,14 @@ async function resolvedMachine(member: Member, { network }: MachineParts) {
   return memberMachine(member, resolved.slice(0, RESOLVED_MAX));
 }
 
-/** Returns the instances whose `machineKeyOf` is one of `keys`. */
-async function instancesByKey(
-  state: StateReader,
-  keys: ReadonlySet<string>,
-  call: Call,
-): Promise<Map<string, Placed[]>> {
-  const byKey = new Map<string, Placed[]>();
-  if (keys.size === 0) return byKey;
-  for (const { name: service, instances } of state.services()) {
-    const inUseCount = instances.filter(isHealthy).length;
-    for (const instance of instances) {
-      const key = machineKeyOf(instance);
-      if (!keys.has(key)) continue;
-      byKey.getOrInsertComputed(key, () => []).push({ service, instance, inUseCount });
-    }
-    if (call.isBusy) await call.turn();
-  }
-  return byKey;
-}
-
-function servicesOf(placed: readonly Placed[]): MachineView["services"] {
-  const shown = placed.filter(({ instance }) => !instance.expired);
+/** Returns the services with instances whose `machineKeyOf` is one of `keys`. */
+function servicesOf(state: StateReader, keys: readonly string[]): MachineView["services"] {
+  const shown = keys.flatMap((key) => state.instancesOnMachine(key)).filter(({ instance }) => !instance.expired);
   const services = Array.from(
     Map.groupBy(shown, ({ service }) => service),
     ([name, here]) => {
       const inUse = here.filter(({ instance }) => isHealthy(instance)).length;
-      return { name, instances: here.length, inUse, inUseElsewhere: here[0]!.inUseCount - inUse };
+      return { name, instances: here.length, inUse, inUseElsewhere: state.inUseCount(name) - inUse };
     },
   );
   return services.sort((a, b) => compareText(a.name, b.name));

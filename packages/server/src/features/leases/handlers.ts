@@ -1,17 +1,21 @@
 import { mapLazily } from "@dister/model/collections";
-import { DisterError, type Lease, type LeaseId, type StateReader } from "@dister/types";
+import { DisterError, type Lease, type LeaseId, LIMITS, type StateReader } from "@dister/types";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
-import { pageOf } from "../../dispatch/page.ts";
+import { indexedPageOf, numericCursor, withPrefix } from "../../dispatch/page.ts";
 import type { Policy } from "../../dispatch/policy.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
+import type { HasStateVersion } from "../../gateway/state-version.ts";
 import type { PeerReply } from "../../peers/peer-calls.ts";
 import { conflictOf } from "../keys/handlers.ts";
 import { viewLock } from "../watches/watch-events.ts";
 import type { LeaseRenewals } from "./lease-renewals.ts";
 import type { LockClaims } from "./lock-claims.ts";
+
+/** The first state version in which every leader answers `lease.left` for a list of leases. */
+const LEASE_LISTS_VERSION = 6;
 
 interface LeaseParts extends LeaderCaller {
   readonly state: Pick<
@@ -23,12 +27,14 @@ interface LeaseParts extends LeaderCaller {
     | "instance"
     | "machine"
     | "appliedLogId"
-    | "locks"
+    | "leasesFrom"
+    | "locksFrom"
     | "lock"
     | "kv"
   >;
   readonly reads: Reads;
   readonly writes: Writes;
+  readonly hasStateVersion: HasStateVersion;
   readonly claims: LockClaims;
   readonly member: MemberState<{ readonly leases: LeaseRenewals }>;
 }
@@ -37,6 +43,7 @@ export function leaseHandlers({
   state,
   reads,
   writes,
+  hasStateVersion,
   claims,
   member,
   peers,
@@ -52,11 +59,17 @@ export function leaseHandlers({
       yield { ...viewLease(lease), leftMs, keyCount: all.length, instanceCount: state.leaseInstanceCount(id), keys };
     }
   }
-  const timesLeft = async (id: LeaseId | null) => {
-    const times = await atAnyLeader({ peers, clock }, "lease.left", id);
+  const timesLeft = async (only: LeaseId | LeaseId[] | null) => {
+    const times = await atAnyLeader({ peers, clock }, "lease.left", only);
     // Catch up, so that the local state contains all leases in the leader's reply.
     await reads.ready("linearizable");
     return times;
+  };
+  /** Asks the leader about all leases only if it cannot be asked about these. */
+  const timesOf = async (ids: LeaseId[]) => {
+    if (ids.length <= LIMITS.pageKeysMax && (await hasStateVersion(LEASE_LISTS_VERSION))) return timesLeft(ids);
+    const all = new Map(await timesLeft(null));
+    return ids.filter((id) => all.has(id)).map((id) => [id, all.get(id) ?? null] as const);
   };
 
   return {
@@ -66,12 +79,10 @@ export function leaseHandlers({
       return lease;
     },
     "lease.list": async ({ query }, call) => {
-      const { items, next } = pageOf(
-        (await timesLeft(null)).toSorted(([a], [b]) => a - b),
-        query,
-        ([id]) => id,
-      );
-      return { items: detailsOf(items, call.auth.confirm()), next };
+      await reads.ready("linearizable");
+      const { items, next } = indexedPageOf(state.leasesFrom(numericCursor(query.after) ?? 0), query, ({ id }) => id);
+      const times = await timesOf(items.map(({ id }) => id));
+      return { items: detailsOf(times, call.auth.confirm()), next };
     },
     "lease.create": async ({ body: { ttlMs } }, call) => {
       const { logId } = await writes.write({ type: "txn", compare: [], then: [], else: [], ttlMs }, call);
@@ -86,13 +97,10 @@ export function leaseHandlers({
       await reads.ready("linearizable");
       return viewLock(state.lock(name) ?? { name, claims: [], delayedUntilMs: 0 });
     },
-    "lock.list": async ({ query: { prefix = "", ...page } }) => {
+    "lock.list": async ({ query }) => {
       await reads.ready("linearizable");
-      const { items, next } = pageOf(
-        state.locks().filter(({ name }) => name.startsWith(prefix)),
-        page,
-        ({ name }) => name,
-      );
+      const locks = withPrefix((name) => state.locksFrom(name), query);
+      const { items, next } = indexedPageOf(locks, query, ({ name }) => name);
       return { items: mapLazily(items, viewLock), next };
     },
     "lock.acquire": async ({ query, body }, call) => {

@@ -1,11 +1,20 @@
-import { compareText } from "@dister/model/collections";
 import type { StateReader } from "@dister/types";
-import { fullness, type OwnerUsage } from "@dister/types/internal";
+import { fullness, type OwnerUsage, QUOTA_WARNING_PART } from "@dister/types/internal";
 
-/** Returns how much of its storage quota each owner uses, starting with the owner that is closest to a limit. */
-export function fullestOwners(state: Pick<StateReader, "owners" | "usage">): OwnerUsage[] {
-  const all = state.owners().map((owner) => state.usage(owner));
-  const ranked = all.map((usage) => ({ usage, part: fullness(usage) }));
-  ranked.sort((a, b) => b.part - a.part || compareText(a.usage.owner ?? "", b.usage.owner ?? ""));
-  return ranked.map(({ usage }) => usage);
+type OwnersState = Pick<StateReader, "owners" | "usage">;
+
+/** Returns the usage of the `count` owners that are closest to a limit of their storage quota, starting with the closest. */
+export function fullestOwners(state: OwnersState, count: number): OwnerUsage[] {
+  return Array.from(state.owners().take(count), (owner) => state.usage(owner));
+}
+
+/** As {@link fullestOwners}, for the owners that are close enough to a limit for a warning. */
+export function nearlyFullOwners(state: OwnersState): OwnerUsage[] {
+  const found: OwnerUsage[] = [];
+  for (const owner of state.owners()) {
+    const usage = state.usage(owner);
+    if (fullness(usage) < QUOTA_WARNING_PART) break;
+    found.push(usage);
+  }
+  return found;
 }

@@ -3,11 +3,10 @@ import { instanceKey } from "@dister/model/services";
 import { HAND_OVER_VERSION } from "@dister/store/internal";
 import { LIMITS, type ServiceInstance, type StateReader } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
-import { pageOf } from "../../dispatch/page.ts";
+import { indexedPageOf, numericCursor } from "../../dispatch/page.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { HasStateVersion } from "../../gateway/state-version.ts";
-import { fullestOwners } from "./fullest-owners.ts";
 
 /** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.remove`. */
 const NAMES_MAX = 20;
@@ -27,7 +26,7 @@ interface OwnerParts {
 
 export function ownerHandlers({ state, reads, writes, hasStateVersion }: OwnerParts): Handlers<"owner"> {
   /**
-   * Generates the keys of an owner in batches. It reads all keys, a page in each turn. The pages leave out the reserved keys,
+   * Generates the keys of an owner in batches. It reads a page in each turn. The pages leave out the reserved keys,
    * which belong to their service and must outlast the token that wrote them.
    */
   async function* keysOf(owner: string, call: Call): AsyncGenerator<Owned[]> {
@@ -35,13 +34,9 @@ export function ownerHandlers({ state, reads, writes, hasStateVersion }: OwnerPa
     for (let after: string | undefined = ""; after !== undefined;) {
       await call.turn();
       call.signal.throwIfAborted();
-      const page = state.kvPage({ prefix: "", after, limit: LIMITS.pageKeysMax });
-      after = page.at(-1)?.key;
-      keys.push(
-        ...page
-          .filter((record) => record.owner === owner)
-          .map((record) => ({ name: record.key, heir: lastingHeirOf(state, record) })),
-      );
+      const { records, next } = state.kvOfOwner({ owner, after, readMax: LIMITS.pageKeysMax });
+      after = next;
+      keys.push(...records.map((record) => ({ name: record.key, heir: lastingHeirOf(state, record) })));
       if (keys.length < (after === undefined ? 1 : LIMITS.pageKeysMax)) continue;
       yield keys;
       keys = [];
@@ -51,7 +46,13 @@ export function ownerHandlers({ state, reads, writes, hasStateVersion }: OwnerPa
   return {
     "owner.list": async ({ query }) => {
       await reads.ready("linearizable");
-      return pageOf(fullestOwners(state), query);
+      const start = numericCursor(query.after) ?? 0;
+      const ranked = state
+        .owners()
+        .drop(start)
+        .map((owner, at) => ({ owner, position: start + at }));
+      const { items, next } = indexedPageOf(ranked, query, ({ position }) => position);
+      return { items: items.map(({ owner }) => state.usage(owner)), next };
     },
     "owner.remove": async ({ query: { name: owner, dryRun } }, call) => {
       if (dryRun) call.auth.changed = ["(dry run)"];
@@ -86,26 +87,14 @@ function lastingHeirOf(
 }
 
 function instancesOf(state: StateReader, owner: string): Owned[] {
-  return state
-    .services()
-    .flatMap(({ name: service, instances }) =>
-      instances
-        .filter((one) => one.owner === owner)
-        .map((one) => ({ name: instanceKey({ service, id: one.id }), heir: lastingHeirOf(state, one) })),
-    );
+  return state.instancesOfOwner(owner).map(({ service, instance }) => ({
+    name: instanceKey({ service, id: instance.id }),
+    heir: lastingHeirOf(state, instance),
+  }));
 }
 
 function holdingsOf(state: StateReader, owner: string) {
-  const locks = state
-    .locks()
-    .filter(
-      ({ claims, delayOwner }) =>
-        delayOwner === owner || claims.some(({ lease }) => state.lease(lease)?.owner === owner),
-    );
-  return {
-    locks: summary(locks.map(({ name }) => name)),
-    leases: state.usage(owner).used.leases,
-  };
+  return { locks: summary(state.locksOfOwner(owner)), leases: state.usage(owner).used.leases };
 }
 
 function summary(names: readonly string[]) {

@@ -1,14 +1,14 @@
 import { mapLazily } from "@dister/model/collections";
-import { isHealthy, listed, viewInstance, viewService, viewSettings } from "@dister/model/services";
+import { isHealthy, isListed, listed, viewInstance, viewService, viewSettings } from "@dister/model/services";
 import { instanceRevision, serviceRevision } from "@dister/store/internal";
 import { LIMITS, type Service, type ServiceInstance } from "@dister/types";
-import type { OperationInput, ServiceView } from "@dister/types/internal";
+import type { OperationInput, PageQuery, ServiceView } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Lazy } from "../../dispatch/json-chunks.ts";
 import { type Page, pageOf } from "../../dispatch/page.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";
-import { foundService, type ServiceReads } from "./service-reads.ts";
+import { foundService, type ServiceReads, type ServicesPart } from "./service-reads.ts";
 
 /** Services with up to this many instances are converted at once, in less than 0.1 ms. */
 const FEW_INSTANCES = 50;
@@ -28,14 +28,12 @@ export function serviceReadHandlers(
     if (query.from !== undefined) await call.turn();
     return { ...answer, value: service, stored: answer.value };
   };
-  const readAll = async (query: ServiceQuery, call: Call): Promise<readonly Service[]> => {
+  const readAll = async (query: ServiceQuery, call: Call, part: ServicesPart): Promise<readonly Service[]> => {
     await watches?.beforeRead({ type: "services" }, query, call);
-    const services = call.accept(await reads.services(query.consistency, call, query.maxStaleMs), query.maxStaleMs);
+    const answer = await reads.services(query.consistency, call, query.maxStaleMs, { prefix: query.prefix, ...part });
+    const services = call.accept(answer, query.maxStaleMs);
     if (query.from !== undefined) await call.turn();
-    return services
-      .filter(({ name }) => name.startsWith(query.prefix ?? ""))
-      .flatMap((service) => listed(service) ?? [])
-      .map((service) => filtered(service, query));
+    return services.filter((service) => service.name.startsWith(query.prefix ?? "") && isListed(service));
   };
 
   return {
@@ -47,12 +45,18 @@ export function serviceReadHandlers(
       return call.cached([name, query.passing, query.tags], [answer.stored], () => lazyView(filtered(service, query)));
     },
     "service.list": async ({ query }, call) => {
-      const page = pageOf(await readAll(query, call), query, ({ name }) => name);
-      const { items, next } = query.limit === 0 ? page : shortened(page);
+      const { after, limit = LIMITS.pageKeysMax } = query;
+      // The service at the cursor comes before the page, and one after it shows that there is a next page.
+      const count = limit === 0 ? Number.POSITIVE_INFINITY : limit + 2;
+      const page = pageOf(await readAll(query, call, { after, count }), query, ({ name }) => name);
+      const { items, next } = shown(page, query);
       return { items: mapLazily(items, lazyView), next };
     },
     "service.targets": async ({ query }, call) => {
-      if (!query.name) return prometheusTargets(await readAll(query, call));
+      if (!query.name) {
+        const all = await readAll(query, call, { count: Number.POSITIVE_INFINITY });
+        return prometheusTargets(all.map((service) => filtered(listed(service)!, query)));
+      }
       // An unknown service has no targets, so that Prometheus can be configured before it is registered.
       const { value: service } = await readOne(query.name, query, call);
       return prometheusTargets(service === undefined ? [] : [filtered(service, query)]);
@@ -67,14 +71,16 @@ function filtered(service: Service, { passing, tags = [] }: ServiceQuery): Servi
   return { ...service, instances: service.instances.filter(isChosen) };
 }
 
-/** Ends a page at the service with which it reaches the limit of instances. */
-function shortened(page: Page<Service>): Page<Service> {
+/** Returns a page with the instances that a query asks for. It ends at the service with which it reaches the limit of instances. */
+function shown(page: Page<Service>, query: ServiceQuery & Pick<PageQuery, "limit">): Page<Service> {
+  const items: Service[] = [];
   let count = 0;
-  for (const [at, { name, instances }] of page.items.slice(0, -1).entries()) {
-    count += instances.length;
-    if (count >= LIMITS.pageInstancesMax) return { items: page.items.slice(0, at + 1), next: name };
+  for (const service of page.items) {
+    if (query.limit !== 0 && count >= LIMITS.pageInstancesMax) return { items, next: items.at(-1)!.name };
+    items.push(filtered(listed(service)!, query));
+    count += items.at(-1)!.instances.length;
   }
-  return page;
+  return { items, next: page.next };
 }
 
 function withRevisions({ instances, ...record }: Service): Lazy<ServiceView> {

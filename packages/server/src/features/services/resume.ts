@@ -1,4 +1,4 @@
-import { machineKeyOf, machineKeys } from "@dister/model/services";
+import { machineKeyOf } from "@dister/model/services";
 import { commandLine } from "@dister/model/text";
 import type { StateReader } from "@dister/types";
 import { conflict } from "@dister/types/internal";
@@ -8,12 +8,15 @@ import { conflict } from "@dister/types/internal";
  * the state machine.
  * @throws DisterError `DISTER_ERR_CONFLICT`.
  */
-export function assertResumable(state: Pick<StateReader, "instance" | "machines">, service: string, id: string): void {
+export function assertResumable(
+  state: Pick<StateReader, "instance" | "drainedMachine">,
+  service: string,
+  id: string,
+): void {
   const instance = state.instance({ service, id });
   if (instance === undefined) return;
   const stays = `${id} of ${service} would get no requests, because`;
-  const key = machineKeyOf(instance);
-  const machine = state.machines().find((one) => one.mode !== "active" && machineKeys(one).includes(key));
+  const machine = state.drainedMachine(machineKeyOf(instance));
   if (machine !== undefined) {
     const advice = `Run "${commandLine("node resume", machine.name)}" first`;
     throw conflict("notDrained", `${stays} its machine is drained. ${advice}`, { machine: machine.name });

@@ -1,6 +1,8 @@
+import { isListed } from "@dister/model/services";
 import { DisterError, type Service, type StateReader } from "@dister/types";
 import type { Consistency, ServiceChange } from "@dister/types/internal";
 import type { Call } from "../../dispatch/call.ts";
+import { withPrefix } from "../../dispatch/page.ts";
 import type { Answer, Reads } from "../../gateway/reads.ts";
 
 /**
@@ -10,10 +12,22 @@ import type { Answer, Reads } from "../../gateway/reads.ts";
  */
 export type ServiceListener = (name: string, service: Service | null, change?: ServiceChange) => void;
 
+/** The first `count` services that a list shows with a prefix, from the name `after` on. */
+export interface ServicesPart {
+  readonly prefix?: string | undefined;
+  readonly after?: string | undefined;
+  readonly count: number;
+}
+
 /** Reads of services, on a member or a client node. */
 export interface ServiceReads {
-  /** Returns all services, sorted by name. */
-  services(consistency: Consistency, call: Call, maxStaleMs?: number): Promise<Answer<readonly Service[]>>;
+  /** Returns the services, sorted by name. @param part - the result may leave out the services outside of it. */
+  services(
+    consistency: Consistency,
+    call: Call,
+    maxStaleMs?: number,
+    part?: ServicesPart,
+  ): Promise<Answer<readonly Service[]>>;
   service(
     name: string,
     consistency: Consistency,
@@ -25,9 +39,10 @@ export interface ServiceReads {
 
 export function memberServiceReads(state: StateReader, reads: Reads): ServiceReads {
   return {
-    async services(consistency, _call, maxStaleMs) {
+    async services(consistency, _call, maxStaleMs, part = { count: Number.POSITIVE_INFINITY }) {
       await reads.ready(consistency, maxStaleMs);
-      return reads.answer(state.services(), consistency);
+      const services = withPrefix((name) => state.servicesFrom(name), part).filter(isListed);
+      return reads.answer(services.take(part.count).toArray(), consistency);
     },
     async service(name, consistency, _call, maxStaleMs) {
       await reads.ready(consistency, maxStaleMs);

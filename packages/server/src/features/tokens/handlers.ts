@@ -13,6 +13,7 @@ import {
   type Access,
   type AccessRole,
   ANONYMOUS,
+  type PageQuery,
   type Rule,
   type StoredRole,
   type StoredRule,
@@ -21,7 +22,7 @@ import {
 } from "@dister/types/internal";
 import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { Handlers } from "../../dispatch/call.ts";
-import { pageOf, sortedPageOf } from "../../dispatch/page.ts";
+import { indexedPageOf, type Page, pageOf, sortedPageOf } from "../../dispatch/page.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
@@ -104,8 +105,7 @@ export function tokenHandlers({
       await writes.write({ type: "tokenAdd", token, isFirst: false }, call);
       return { ...viewToken(token), secret };
     },
-    "token.list": async ({ query }) =>
-      sortedPageOf([...(await currentAccess()).tokens.values()].map(viewToken), query, ({ id }) => id),
+    "token.list": async ({ query }) => tokenPage(await currentAccess(), query),
     "token.self": (_input, call) => {
       const { token, rules } = call.auth.confirm();
       const name = token?.name ?? ANONYMOUS;
@@ -136,6 +136,11 @@ export function tokenHandlers({
 
     "audit.list": ({ query }) => pageOf(recentAudit.newestFirst(), query),
   };
+}
+
+function tokenPage({ tokens }: Access, query: PageQuery): Page<TokenView> {
+  const { items, next } = indexedPageOf(tokens.from(query.after ?? ""), query, ({ id }) => id);
+  return { items: items.map(viewToken), next };
 }
 
 /** Returns the rules of a caller without stars, because the library of 0.6.0 lists the names in `rules` as prefixes. */

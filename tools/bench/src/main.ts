@@ -31,7 +31,11 @@ const BENCHMARKS = [
   { name: "machines", file: "tools/bench/src/machines/main.ts", measures: "thousands of machines, and their bad days" },
   { name: "disk-use", file: "apps/daemon/bench/disk-use.ts", measures: "the disk of a node under endless writes" },
   { name: "test-node", file: "apps/daemon/bench/test-node.ts", measures: "the start of nodes for tests" },
-  { name: "state", file: "packages/store/bench/fleet.ts", measures: "a write in a small and in a large fleet" },
+  {
+    name: "state",
+    file: "tools/bench/src/state/main.ts",
+    measures: "writes and reads in a small and in a large fleet",
+  },
   { name: "balance", file: "packages/balance/bench/pick.ts", measures: "a pick with each balancing policy" },
   { name: "health", file: "packages/health/bench/scale.ts", measures: "10,000 health checks in one process" },
   {

@@ -48,7 +48,10 @@ it("a transaction that only reads has no log entry and retains nothing", async (
     "idempotency-key": "r1",
   });
   expect(body).toMatchObject({ succeeded: false, changed: 0, results: [{ value: "v" }] });
-  expect([follower.state.applied().index, follower.state.owners().includes("reader")]).toEqual([index, false]);
+  expect([follower.state.applied().index, follower.state.owners().toArray().includes("reader")]).toEqual([
+    index,
+    false,
+  ]);
 });
 
 it("ending an owner shows first, then removes what its revoked token has left, and nothing of others", async () => {
@@ -78,7 +81,7 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   });
   expect([shown.keys.first.length, follower.state.usage("shop")]).toEqual([20, ofShop]);
   expect(await admin.owners.remove({ name: "shop" })).toEqual(shown);
-  expect([follower.state.owners().includes("shop"), follower.state.usage("bank")]).toEqual([false, ofBank]);
+  expect([follower.state.owners().toArray().includes("shop"), follower.state.usage("bank")]).toEqual([false, ofBank]);
   expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /api/v1/owners/{name}", names: ["shop"], outcome: "ok" });
   expect(await admin.owners.remove({ name: "shop" })).toMatchObject({ keys: { count: 0 }, leases: 0 });
 });

@@ -10,8 +10,8 @@ import {
   machineKeys,
 } from "@dister/model/services";
 import { RANDOM_NAMES, RandomCluster, sampleSize } from "@dister/testing/internal";
-import type { KvRecord, Service, ServiceInstance } from "@dister/types";
-import { fullness, RESOURCE_NAMES } from "@dister/types/internal";
+import type { Command, KvRecord, Service, ServiceInstance } from "@dister/types";
+import { fullness, RESOURCE_NAMES, type Token } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { quotaOf } from "../src/access/quota.ts";
 import { encodeCommand, type Store } from "../src/index.ts";
@@ -187,3 +187,21 @@ test.each(Array.from({ length: sampleSize(30, 2) }, (_, at) => at + 1))(
     }
   },
 );
+
+test("after a restart, the keys of an owner are found without reading those of other owners", async () => {
+  const path = temporaryDirectory().file("state.db");
+  const store = await open(path);
+  const write = (command: Command, token?: string) => {
+    const authorization = token === undefined ? undefined : { token, rulesIndex: store.access().rulesIndex };
+    return store.apply([{ index: store.applied().index + 1, payload: encodeCommand({ command, authorization }) }]);
+  };
+  for (const name of ["ann", "bob"]) {
+    const token: Token = { id: name, hash: "h", name, rules: ["admin"], roles: [], expiresMs: 0 };
+    await write({ type: "tokenAdd", token, isFirst: false });
+  }
+  await write({ type: "kvSet", pairs: Array.from({ length: 5_000 }, (_, at) => [`k${at}`, ""]) }, "bob");
+  for (const key of ["a", "k2500.5", "z"]) await write({ type: "kvSet", pairs: [[key, ""]] }, "ann");
+  await store.close();
+  const { records, next } = (await open(path)).kvOfOwner({ owner: "ann", after: "", readMax: 500 });
+  expect([records.map(({ key }) => key), next]).toEqual([["a", "k2500.5", "z"], undefined]);
+});

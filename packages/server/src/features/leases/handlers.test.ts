@@ -23,7 +23,8 @@ test.each([5, 6])("in state version %i, a page of leases asks the leader only wh
     hasStateVersion: async (needed: number) => version >= needed,
   } as never);
   const input = { query: { after: String(ids[0]), limit: 2 } };
-  const { items, next } = await handlers["lease.list"](input as never, { auth: { confirm: () => ({}) } } as never);
+  const page = await handlers["lease.list"](input as never, { auth: { confirm: () => ({}) } } as never);
+  const { items, next } = page as { items: Iterable<unknown>; next: string | null };
   expect([...items]).toMatchObject([1, 2].map((at) => ({ id: ids[at], leftMs: at })));
   expect([next, requests]).toEqual([String(ids[2]), [version === 5 ? null : ids.slice(1, 3)]]);
 });

@@ -106,6 +106,8 @@ async function measureOther(root: string): Promise<Comparable> {
   console.log(`${values.against}:`);
   const options = { roots: { servers: root, nodes: root }, ...optionsIn("against") };
   const measured = await withCluster(options, (cluster) => measureSizes(cluster, async () => {}));
+  // What fails with the other checkout breaks no promise of this one.
+  process.exitCode = 0;
   console.log("\nThis checkout:");
   return measured;
 }
@@ -182,16 +184,16 @@ async function profileLast(cluster: Cluster, { size, rest: atRest }: SizeResult)
 
 async function runDays(cluster: Cluster): Promise<void> {
   const results: DayResult[] = [];
-  try {
-    for (const name of days) {
-      console.error(`bad day: ${name}`);
-      const result = await runDay(cluster, name, Number(values["outage-seconds"]) * 1_000);
-      results.push(result);
-      if (!result.isKept) process.exitCode = 1;
-      if (result.servedMs === undefined) break;
-    }
-  } finally {
+  // The days that have ended are also printed after an error or a signal.
+  process.once("exit", () => {
     if (results.length > 0) console.log(`\n${dayTable(results)}`);
+  });
+  for (const name of days) {
+    console.error(`bad day: ${name}`);
+    const result = await runDay(cluster, name, Number(values["outage-seconds"]) * 1_000);
+    results.push(result);
+    if (!result.isKept) process.exitCode = 1;
+    if (result.servedMs === undefined) break;
   }
 }
 

@@ -158,6 +158,7 @@ const LAYERS = {
     "transport",
     ...[
       "watches",
+      "subscriptions",
       "problems",
       "client-nodes",
       "keys",

@@ -134,7 +134,9 @@ export class ConsulApi implements HttpAdapter {
       const fields = async () => new Fields(parseJson(bodyText(await body(LIMITS.consulBodyBytesMax))));
       const node = () => this.#catalog.ownNode(request.node);
       const joinAgent = async () => request.joinAgent?.();
+      const ending = access.endEarlierAttempts();
       const call: ConsulCall = {
+        earlier: ending && (await ending),
         name,
         query,
         access,

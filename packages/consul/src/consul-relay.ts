@@ -8,8 +8,8 @@ import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
 import { urlWithFormat } from "./services/instance-health.ts";
 
 /**
- * Writes that are safe to repeat, because a second execution has the same result. Deregistering at the agent is excluded, because
- * the second attempt would get a 404.
+ * Writes whose second execution has the same result, so that they can be repeated even at a server that knows no request ids.
+ * Deregistering at the agent is excluded, because the second attempt would get a 404.
  */
 const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:renew|destroy)\/)/;
 /** The start of a path that continues with the id of a session, a service, or a check. */
@@ -46,7 +46,8 @@ export class ConsulRelay implements HttpAdapter {
     const waits = method === "GET" && Number(query.get("index")) > 0;
     try {
       const { account, secret } = this.#relay.identify({ ...request.caller, secret: secretOf(request, query) });
-      await request.admit(account, effectOf(`${method} ${route}`));
+      const effect = effectOf(`${method} ${route}`);
+      await request.admit(account, effect);
       if (waits) request.hold();
       const body = method === "GET" ? new Uint8Array(0) : await request.body(LIMITS.consulValueBytesMax);
       const waitMs = waits ? waitMsOf(query) : undefined;
@@ -56,6 +57,7 @@ export class ConsulRelay implements HttpAdapter {
         method,
         url,
         repeatUrl,
+        isCommand: effect === "command",
         changes: method === "GET" ? [] : changesOf(path),
         secret,
         body,

@@ -60,11 +60,12 @@ export class Agent {
       open: ({ secret }) => ({
         ...rightsOf(store, secret),
         write: (command) => this.write(command),
+        endEarlierAttempts: () => undefined,
+        report: async () => undefined,
         end: () => undefined,
       }),
       renew: async (id) => store.lease(id) ?? Promise.reject(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id })),
       waitForCallers: async () => undefined,
-      report: async () => undefined,
     };
     this.#api = new ConsulApi(
       {

@@ -4,7 +4,10 @@ import { DisterError } from "@dister/types";
 import { type BackendCall, type Permission, RIGHTS, type Right, type Rule, tokenIdOf } from "@dister/types/internal";
 
 /** Access control by the tokens of a store, in which the name of a token is its secret, and so is any secret with its id. */
-export function rightsOf(store: Store, secret: string | undefined): Omit<BackendCall, "write" | "end"> {
+export function rightsOf(
+  store: Store,
+  secret: string | undefined,
+): Omit<BackendCall, "write" | "endEarlierAttempts" | "report" | "end"> {
   const rules = (): readonly Rule[] => {
     const access = store.access();
     if (access.tokens.size === 0) return RIGHTS;

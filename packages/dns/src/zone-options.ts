@@ -12,7 +12,7 @@ export interface DnsCatalog extends Pick<Backend, "freshness" | "isPublic"> {
 }
 
 /** What a question is about: the service or the node with a name in lower case, any address, or nothing that a catalog has. */
-export type DnsSubject = { readonly name: string } | "address" | undefined;
+export type DnsSubject = { readonly type: "service" | "node"; readonly name: string } | "address" | undefined;
 
 /**
  * What the DNS server reads from the node that it runs in. A member is one complete catalog. A client node has no `self`, and may hold

@@ -125,6 +125,7 @@ describe("local reads through a client node during writes", () => {
 
   it("are detected as stale if the client misses changes of a key, which proves the check", async () => {
     const { servers, client } = await start();
+    await until(() => servers.every(({ state }) => state.kv("b") !== undefined));
     loseChanges(servers, "b");
     const race = new Race(servers, client, 5);
     await race.run(() => until(() => race.violations.length > 0, "a stale read"));
@@ -156,8 +157,8 @@ it("without a server, a service that is older than a forwarded reply is still se
     Promise.all(names.map(async (name) => (await request(client, "GET", `/api/v1/services/${name}${query}`)).status));
   for (const name of names) await register(name, 1);
   expect(await statuses()).toEqual([200, 200]);
-  // From here on, the watches of the client node fail.
-  server!.state.changesSince = () => {
+  // From here on, the subscription of the client node fails.
+  server!.state.changesSince = server!.state.instance = () => {
     throw new DisterError("DISTER_ERR_NO_LEADER");
   };
   await register("changed", 2);
@@ -171,14 +172,11 @@ it("without a server, a service that is older than a forwarded reply is still se
   });
 });
 
-/** Injects a bug: the servers omit the changes of one key. */
+/** Injects a bug: the servers go on sending the first value of one key. */
 function loseChanges(servers: readonly TestNode[], key: string): void {
   for (const { state } of servers) {
-    const changesSince = state.changesSince.bind(state);
-    state.changesSince = (logId, limit) => {
-      const changes = changesSince(logId, limit);
-      if (changes.compacted) return changes;
-      return { ...changes, events: changes.events.filter((event) => event.type !== "kv" || event.key !== key) };
-    };
+    const kv = state.kv.bind(state);
+    const first = kv(key);
+    state.kv = (name) => (name === key ? first : kv(name));
   }
 }

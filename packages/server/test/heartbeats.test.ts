@@ -2,6 +2,7 @@ import { until } from "@dister/testing/internal";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { ClientNodes } from "../src/features/client-nodes/client-nodes.ts";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
+import { plantFleet } from "./planted-fleet.ts";
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.close());
@@ -75,13 +76,14 @@ it("a running agent joins again if the stop of its earlier process arrives late"
   await until(() => state.machine("client9")!.stopped === undefined, "a machine that runs");
 });
 
-it("in a large cluster, a machine at rest sends only heartbeats, and its results reach a new leader", {
+it("in a large fleet, a machine at rest sends only heartbeats, and its results reach a new leader", {
   tags: "slow",
 }, async () => {
   cluster = new MemoryCluster();
   await cluster.bootstrap(3);
-  const client = await cluster.startClient(9, { peers: [1, 2, 3], isLarge: true });
-  await ready(client);
+  await plantFleet(cluster.leader!.node, 750);
+  const client = await cluster.startClient(9, { peers: [1, 2, 3] });
+  await until(() => client.node.servers.length === 3, "all connections");
   const afterHeartbeats = async (count: number): Promise<number[]> => {
     const wanted = (await callCount(client, "client.heartbeat")) + count;
     await until(async () => (await callCount(client, "client.heartbeat")) >= wanted, "further heartbeats");

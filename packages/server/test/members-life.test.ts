@@ -44,7 +44,7 @@ describe("two clusters of one group that meet", () => {
 });
 
 describe("a second cluster of the group", () => {
-  it("is a problem in the status and the metrics of every node, also of those that have not met it", async () => {
+  it("is a problem in the status of every node and the metrics of every member, also of those that have not met it", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
@@ -53,9 +53,8 @@ describe("a second cluster of the group", () => {
     for (const node of [...cluster.nodes.values(), client]) {
       const status = () => request<{ nodeProblems: unknown[] }>(node, "GET", "/api/v1/cluster/status");
       await expect.poll(async () => (await status()).body.nodeProblems).toMatchObject([{ type: "otherCluster" }]);
-      expect(await node.node.metrics.text()).toContain(
-        'dister_problems{type="otherCluster",severity="critical",node="",service=""} 1',
-      );
+      const series = 'dister_problems{type="otherCluster",severity="critical",node="",service=""} 1';
+      expect((await node.node.metrics.text()).includes(series)).toBe(node !== client);
     }
   });
 });

@@ -267,8 +267,6 @@ export class MemoryCluster {
       agent?: AgentOptions;
       group?: string;
       cacheBytes?: number;
-      /** Makes the node work as in a large cluster, once it has joined. */
-      isLarge?: boolean;
       holdMs?: number;
       idleMs?: number;
     },
@@ -307,7 +305,6 @@ export class MemoryCluster {
       agent,
       cacheBytes: options.cacheBytes ?? 1024 * 1024,
       holdMs: options.holdMs ?? 2_000,
-      ...(options.isLarge && { smallMachinesMax: 0 }),
     });
     await connectBeforeStart(node, peer, options.connectedTo);
     const client: TestClient = {

@@ -170,9 +170,12 @@ const VARYING: readonly OperationName[] = [
   "cluster.snapshot",
 ];
 /** A client node answers these itself, after a server has verified the right with another read. */
-const VERIFIED_BY_READ: readonly OperationName[] = ["cluster.status", "node.metrics"];
-/** It answers these from its cache or by polls, which begin with a request for the state that a server refuses. */
-const CACHED = /^(?:service\.get|watch\.follow|balance\.)/;
+const VERIFIED_BY_READ: Partial<Record<OperationName, string>> = {
+  "node.metrics": "GET /api/v1/members",
+  "watch.follow": "GET /api/v1/watch/state",
+};
+/** It answers these from its cache, whose subscription a server refuses without a valid token. */
+const CACHED = /^(?:service\.get|balance\.)/;
 
 const CASES = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
   { name: `${transport}, at a member`, start, at: member },
@@ -189,9 +192,8 @@ async function openAt(nodes: readonly (TestNode | TestClient)[]): Promise<number
   return (await Promise.all(texts)).reduce((sum, text) => sum + Number(text.split(" ").at(-1)), 0);
 }
 
-/** Without the two calls of each service in the cache. */
-async function openRequests(): Promise<number> {
-  return (await openAt([client, ...cluster.nodes.values()])) - 2 * client.node.operations.view.client.cache.watches;
+function openRequests(): Promise<number> {
+  return openAt([client, ...cluster.nodes.values()]);
 }
 
 /** Waits until no node works on a request. A request that a client node has forwarded is open nowhere while it is in transit. */
@@ -278,8 +280,8 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       ];
       for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
         for (const transport of sampleOf(transports, 1, seed + status)) {
-          const cached = CACHED.test(operation) ? "GET /api/v1/watch/state" : route;
-          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /api/v1/cluster/status" : cached;
+          const cached = CACHED.test(operation) && token === null ? "GET /api/v1/watch" : route;
+          const atClient = VERIFIED_BY_READ[operation] ?? cached;
           const call = transport.at === client ? atClient : route;
           expect(await observe(transport, sent(secret)), transport.name).toMatchObject({
             received: { status, code, data: undefined, hasLogId: false },

@@ -215,7 +215,7 @@ export type { DirectoryContent, FileInstance } from "./services/service-director
 export type { InstanceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
-export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
+export type { AccountName, Backend, BackendCall, BackendState, Caller, RelayedAttempt } from "./state/backend.ts";
 export type {
   AdapterRelay,
   AdapterReply,

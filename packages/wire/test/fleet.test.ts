@@ -8,7 +8,7 @@ import { isLocalAddress, until } from "@dister/testing/internal";
 import { LIMITS, ROLE } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerLink } from "../src/peers/peer-link.ts";
-import { SILENT_MS } from "../src/peers/silent-clients.ts";
+import { SILENT_MS, SilentClients } from "../src/peers/silent-clients.ts";
 import type { TcpPeers } from "../src/peers/tcp-peers.ts";
 import { A, at, B, C, infoOf, open, refusal } from "./lab.ts";
 
@@ -85,7 +85,7 @@ test("a client node beyond the limit is told so, and gets in when another has le
 });
 
 /** A server that holds each heartbeat for a second, and a client node that does nothing by itself, because its clock stands still. */
-async function heldHeartbeats() {
+async function heldHeartbeats(isClientRunning = false) {
   const clock = new ManualClock();
   const server = await started(B, { clientsMax: 1 }, { clock });
   server.serve("echo", (_from, body) => body);
@@ -94,7 +94,7 @@ async function heldHeartbeats() {
     clock.advance(1_000);
     return body;
   });
-  const peers = await connectedClient(A, server, { clock: new ManualClock() });
+  const peers = await connectedClient(A, server, { clock: isClientRunning ? clock : new ManualClock() });
   return { clock, server, call: (method: string) => peers.call(B, method, NONE) };
 }
 
@@ -114,6 +114,17 @@ test("a connection stays while it has heartbeats", async () => {
     await call("heartbeat");
     clock.advance(SILENT_MS / 2);
   }
+  expect(server.clientNodes().count).toBe(1);
+});
+
+test("a connection stays after a held call, because a client node that runs gives a sign of life", async () => {
+  const { clock, server, call } = await heldHeartbeats(true);
+  await call("heartbeat");
+  const pinged = vi.spyOn(SilentClients.prototype, "heard");
+  onTestFinished(() => pinged.mockRestore());
+  clock.advance(2_000);
+  await until(() => pinged.mock.calls.length > 0, "a ping");
+  clock.advance(10 * SILENT_MS);
   expect(server.clientNodes().count).toBe(1);
 });
 

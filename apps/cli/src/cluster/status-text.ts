@@ -36,7 +36,7 @@ export function statusText(report: MemberStatus): string {
 
 /** Formats the status of a client node: its servers, and the age of its data. */
 export function clientText(report: ClientStatus): string {
-  const { following, leader, ageMs, servers, cache } = report.client;
+  const { following, leader, ageMs, servers, cache, hasAllNames } = report.client;
   const { node, cluster, waitingFor, services } = report;
   const nameOf = (id: string): string => servers.find((server) => server.id === id)?.name ?? id;
   const age = ageMs === null ? "no data yet" : `up to date ${durationText(ageMs)} ago`;
@@ -47,6 +47,7 @@ export function clientText(report: ClientStatus): string {
     ["servers", servers.length === 0 ? "none" : servers.map(({ name }) => name).join(", ")],
     ["source", `${following === null ? "none" : nameOf(following)}; ${age}`],
     ["cache", `${countText(cache.keys, "key")} (${bytesText(cache.bytes)}), ${countText(services, "service")}`],
+    ["outage", hasAllNames ? "DNS would answer every name" : "the cache would answer the names that were asked before"],
   ];
   facts.push(...voterFacts(report), ...certificateFact(report));
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);

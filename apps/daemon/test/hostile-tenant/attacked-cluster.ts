@@ -22,7 +22,7 @@ const READING = ["kv:read", "service:read"];
 const WRITING = [...READING, "kv:write", "service:write"];
 
 /** What a watch of the cache holds of a server: two calls and a subscriber. */
-const WATCH_BYTES = 18 * 1024;
+const WATCH_BYTES = 5 * 1024;
 /** More entries than the cache of the log keeps. */
 const LOG_CACHE_ENTRIES = 1_100;
 
@@ -109,7 +109,7 @@ export class AttackedCluster implements Target {
     const accounts = ["shop", "ro", "anonymous"].map((name) => `dister_account_used{caller="${name}"`);
     const areEmpty = async (): Promise<boolean> => {
       const series = await this.#timeSeries();
-      // The cache of the client node keeps their watches, and one of the second team.
+      // The cache of the client node keeps their names, and one of the second team.
       return sumOf(series, accounts) <= Math.max(0, sumOf(series, ["dister_client_cache_watches"]) - 1) * WATCH_BYTES;
     };
     await until(areEmpty, () => "the accounts of the attackers are not empty");

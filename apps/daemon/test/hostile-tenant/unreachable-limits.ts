@@ -4,7 +4,7 @@ const testsIn = (file: string) => (test: string) => new TestedElsewhere(`package
 const ledger = testsIn("store/src/core/ledger");
 const requestIds = testsIn("store/src/requests/request-ids");
 const versions = testsIn("store/src/keys/key-versions");
-const cache = testsIn("server/src/client-node/watch-cache");
+const cache = testsIn("server/src/client-node/cache");
 const replication = testsIn("raft/test/paper-replication-leader");
 const codec = testsIn("wire/src/codec/raft-codec");
 const admission = testsIn("wire/src/peers/admission");
@@ -40,9 +40,9 @@ export const UNREACHABLE_LIMITS = {
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),
   requestIdRetentionMsMin: testsIn("store/test/quotas")("keeps the outcomes of its last minute"),
   subscriberAbsenceMsMax: testsIn("server/src/features/watches/propagation")("a caller that has lost its connection"),
-  cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
-  cacheIdleMs: cache("an idle watch is closed"),
-  cacheStaleMsMax: cache("without a server, a watch answers until it is too old"),
+  cacheWatchesMax: cache("a token that reads many keys displaces only its own names"),
+  cacheIdleMs: cache("an idle name leaves"),
+  cacheStaleMsMax: cache("without a server, a copy answers until it is too old"),
   checkSlotMs: testsIn("health/test/hanging-targets")("new targets that hang do not delay the checks of others"),
   appendEntriesMax: testsIn("raft/test/write-limits")("are sent to a follower in several messages"),
   appendBytesMax: replication("an append is limited by bytes but has at least one entry"),

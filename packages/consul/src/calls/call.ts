@@ -1,4 +1,5 @@
 import type { CatalogNode } from "@dister/model/consul-catalog";
+import type { CommandOutcome } from "@dister/types";
 import type { BackendCall } from "@dister/types/internal";
 import type { Fields } from "../base/fields.ts";
 
@@ -11,6 +12,8 @@ export interface ConsulCall {
   /** The token as it was sent. */
   readonly secret: string | undefined;
   readonly access: BackendCall;
+  /** The last write of an earlier attempt of this request, whose reply the client node has not got. */
+  readonly earlier?: CommandOutcome | undefined;
   /** True if the request has arrived at a client node. */
   readonly isRelayed: boolean;
   /** Returns the current record of the node at which the request has arrived. */

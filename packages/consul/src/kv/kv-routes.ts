@@ -31,7 +31,8 @@ const DELETE_VERBS: VerbsByFlag = { cas: "delete-cas", recurse: "delete-tree" };
 /** `/v1/kv` and `/v1/txn`. */
 export function kvRoutes(parts: RouteParts): Routes {
   const { backend } = parts;
-  const write = async ({ name: key, query, access }: ConsulCall, verb: KvOperation["verb"], value: Buffer) => {
+  const write = async ({ name: key, query, access, earlier }: ConsulCall, verb: KvOperation["verb"], value: Buffer) => {
+    if (earlier !== undefined) return json(true);
     const number = (name: string): string => parseOrThrow(FlagsSchema, query.get(name) ?? "0", name);
     const session = query.get("acquire") ?? query.get("release") ?? "";
     const operation = validated({ verb, key, value, flags: number("flags"), index: Number(number("cas")), session });
@@ -45,6 +46,8 @@ export function kvRoutes(parts: RouteParts): Routes {
       write(call, verbOf(call, PUT_VERBS) ?? "set", await call.body(LIMITS.consulValueBytesMax)),
     "DELETE kv/": (call) => write(call, verbOf(call, DELETE_VERBS) ?? "delete", Buffer.alloc(0)),
     "PUT txn": async (call) => {
+      if (call.earlier !== undefined)
+        throw new ConsulError(500, "The transaction was applied, but its results were lost with a server");
       const operations = operationsOf(bodyText(await call.body(LIMITS.consulValueBytesMax)));
       const { results, errors } = await transact(backend, call.access, operations);
       const Errors = errors.map(({ OpIndex, What }) => ({ OpIndex, What }));

@@ -31,6 +31,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
   return {
     "PUT session/create": async (call) => {
       await call.access.require([{ right: "lease" }]);
+      if (call.earlier !== undefined) return json({ ID: sessionIdOf(call.earlier.logId) });
       const fields = await call.fields();
       const agent = await call.joinAgent();
       await backend.sync("linearizable");

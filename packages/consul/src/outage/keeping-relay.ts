@@ -357,7 +357,16 @@ export class KeepingRelay implements AdapterRelay {
   async #exchange(method: "GET" | "PUT", { url, body, secret }: Sent): Promise<Answer> {
     const { signal } = this.#stopped;
     const changes = method === "GET" ? [] : (["services"] as const);
-    const request = { method, url, secret, body: Buffer.from(body), waitMs: 0, changes, signal };
+    const request = {
+      method,
+      url,
+      secret,
+      body: Buffer.from(body),
+      waitMs: 0,
+      changes,
+      signal,
+      isCommand: method !== "GET",
+    };
     const { status, headers, body: received, logId } = await this.#components.relay.send(request);
     signal.throwIfAborted();
     const text = received instanceof Uint8Array ? Buffer.from(received).toString() : [...received].join("");

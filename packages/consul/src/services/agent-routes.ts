@@ -23,7 +23,12 @@ export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
 function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
   const change = (run: (call: ConsulCall, fields: Fields) => Promise<void>) => async (call: ConsulCall) => {
     const fields = await call.fields();
-    await registrar.serialize(call, () => run(call, fields));
+    await registrar
+      .serialize(call, () => run(call, fields))
+      .catch((error: unknown) => {
+        // An earlier attempt has removed what this one cannot find.
+        if (call.earlier === undefined || !(error instanceof ConsulError) || error.consulStatus !== 404) throw error;
+      });
     return EMPTY;
   };
   return {
@@ -88,7 +93,7 @@ function reportRoutes({ backend, catalog, ownResults }: RouteParts): Routes {
     // A refusal from an old state can be wrong, so only the second attempt decides the reply.
     if (backend.freshness().isStale) await receive(call, status, output).catch(() => undefined);
     await backend.sync("linearizable");
-    await backend.report([await receive(call, status, output)]);
+    await call.access.report([await receive(call, status, output)]);
     ownResults.forgetEnded();
     return EMPTY;
   };

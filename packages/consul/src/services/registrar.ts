@@ -84,7 +84,7 @@ export class Registrar {
     if (node?.command !== undefined) await access.write(node.command);
     if (services.length > 0) await access.write({ type: "instanceSet", services });
     if (moved.length > 0) await access.write({ type: "instanceDelete", instances: moved.map(nameOf) });
-    if (reports.length > 0) await this.#parts.backend.report(reports);
+    if (reports.length > 0) await access.report(reports);
   }
 
   async remove(access: BackendCall, entries: readonly Entry[]): Promise<void> {

@@ -1,47 +1,62 @@
 import { isDeepStrictEqual } from "node:util";
-import { LIMITS, type Logger, type LogId, type Member, type NodeInfo } from "@dister/types";
+import { type Clock, isDisterError, LIMITS, type Logger, type LogId, type Member, type NodeInfo } from "@dister/types";
 import type { Freshness } from "@dister/types/internal";
-import type { CachedWatch } from "./cached-watch.ts";
+import { ALL_TARGET, type Target } from "../peers/subscription-messages.ts";
+import type { Cache } from "./cache.ts";
 import { type ClientReads, NOT_CACHED } from "./client-reads.ts";
-import { ServicesCopy } from "./copies.ts";
+import type { ForwardedCatalogs } from "./forwarded-catalogs.ts";
 import type { Heartbeat } from "./heartbeat.ts";
-import type { WatchCache } from "./watch-cache.ts";
+import { StateCopy } from "./state-copy.ts";
+import type { Entry } from "./subscription.ts";
 
-const ANSWERED_MAX = LIMITS.cacheWatchesMax / 2;
+/**
+ * For how long a refusal counts, in milliseconds, unless the access rules change. Each denial adds a line to the audit trail of a
+ * server, so it is not repeated for each question.
+ */
+const REFUSED_MS = 10_000;
 
 interface ClientCatalogParts {
-  readonly cache: WatchCache;
+  readonly cache: Cache;
   readonly reads: Pick<ClientReads, "ready">;
+  readonly forwarded: Pick<ForwardedCatalogs, "read">;
   readonly servers: () => readonly NodeInfo[];
-  readonly heartbeat: Pick<Heartbeat, "isLarge" | "machineCount" | "isFresh" | "isChangingCluster" | "ageMs" | "logId">;
+  readonly heartbeat: Pick<
+    Heartbeat,
+    "machineCount" | "following" | "isFresh" | "isChangingCluster" | "ageMs" | "logId" | "minLogId"
+  >;
+  readonly clock: Pick<Clock, "nowMs">;
   readonly logger: Logger;
 }
 
-/** What a question of DNS is about: a name in lower case, any address, or nothing that the cluster stores. */
-type Subject = { readonly name: string } | "address" | undefined;
+/** What a question of DNS is about: a service or a node, by its name in lower case; any address; or nothing that the cluster stores. */
+type Subject = { readonly type: "service" | "node"; readonly name: string } | "address" | undefined;
 
 /** The data from which one question is answered. */
 interface Catalog {
-  readonly state: ServicesCopy & { appliedLogId(): LogId };
+  readonly state: StateCopy;
   freshness(): Freshness;
   /** False if a server has denied the node's token the right to read all services. DNS then has no services to answer from. */
   isPublic(): boolean;
 }
 
+interface Refusal {
+  readonly untilMs: number;
+  readonly minLogId: LogId;
+}
+
 /**
- * Provides services and machines to the DNS server of a client node, from watches that use the node's own token.
- *
- * In a small cluster, one watch follows everything, so that DNS can answer even a new name during an outage. In a large cluster, that
- * would send every change to every machine. There, each name that is asked gets a watch of its own.
+ * Provides services and machines to the DNS server of a client node, from the subscription of the node's own token. Each name that is
+ * asked joins its set. While the fleet is small, the set also has all services and machines, so that DNS can answer even a new name
+ * during an outage. A question that no subscription serves is forwarded.
  */
 export class ClientCatalog {
   readonly #parts: ClientCatalogParts;
   readonly #secret: string | undefined;
-  readonly #empty = new ServicesCopy();
-  /** The names that the watch of everything has answered. They get their own watches when the cluster becomes large. */
-  readonly #answered = new Set<string>();
+  readonly #empty = new StateCopy();
   #members: readonly Member[] = [];
-  #isDenied = false;
+  /** The last refusal to follow everything, and the last denial of a question. */
+  #refused: Refusal | undefined;
+  #denied: Refusal | undefined;
 
   constructor(parts: ClientCatalogParts, secret: string | undefined) {
     this.#parts = parts;
@@ -49,38 +64,36 @@ export class ClientCatalog {
     this.followSize();
   }
 
-  /** Opens or closes the watch of everything. Call it when the size of the cluster has become known, or has changed. */
+  /** Adds all services and machines to the set, or removes them. Call it after every change of the heartbeat. */
   followSize(): void {
-    const { cache, heartbeat } = this.#parts;
+    const { cache, heartbeat, logger } = this.#parts;
     if (heartbeat.machineCount === undefined) return;
-    if (!heartbeat.isLarge || cache.bytesMax === 0) {
-      if (cache.kept === undefined) cache.keep(this.#secret, (error) => this.#warn(error));
-      return;
-    }
-    cache.release();
-    for (const name of this.#answered) cache.named(this.#secret, name);
-    this.#answered.clear();
+    if (heartbeat.machineCount > LIMITS.smallClusterMachinesMax && cache.bytesMax > 0) return cache.release();
+    if (cache.kept !== undefined || this.#counts(this.#refused)) return;
+    cache.keep(this.#secret, (reason) => {
+      this.#refused = this.#refusal();
+      logger.warn("DNS cannot follow the services", { reason });
+    });
   }
 
   /** Resolves when the data for a question can be read. Without such data, the catalog is empty and stale. */
   async catalogOf(subject: Subject, mayRepeat = true): Promise<Catalog> {
     const { cache, reads, heartbeat } = this.#parts;
-    const watch = cache.kept ?? this.#watchOf(subject);
-    if (watch === undefined) return this.#emptyCatalog(subject !== undefined || !heartbeat.isFresh);
-    if (watch === cache.kept && watch.denial !== undefined) return catalogOf(watch, false);
+    if (subject === undefined) return this.#catalog(this.#empty, { isStale: !heartbeat.isFresh });
+    if (this.#counts(this.#denied)) return this.#catalog(this.#empty, { isPublic: false });
+    const target = targetOf(subject);
+    const { kept } = cache;
+    const entry = kept?.state === "loaded" ? kept : (cache.use(this.#secret, target) ?? kept);
     try {
-      const { metadata } = await reads.ready(watch);
-      this.#isDenied = false;
-      if (watch === cache.kept && typeof subject === "object") this.#remember(subject.name, watch.copy);
-      return catalogOf(watch, metadata?.stale === true);
+      const { metadata } = await reads.ready(entry);
+      // The name stays in the set when the fleet grows.
+      if (entry === kept && kept!.subscription.copy.has(target)) cache.use(this.#secret, target);
+      return catalogOf(entry!, metadata?.stale === true);
     } catch (error) {
-      // The change to a restored cluster closes the watch for which a question is waiting.
-      if (error === NOT_CACHED && mayRepeat && heartbeat.isChangingCluster) return this.catalogOf(subject, false);
-      if (error === NOT_CACHED) return this.#emptyCatalog(true);
-      if (error !== watch.denial) throw error;
-      if (!this.#isDenied && watch !== cache.kept) this.#warn(error);
-      this.#isDenied = true;
-      return catalogOf(watch, false);
+      if (error !== NOT_CACHED) return this.#afterDenial(error);
+      // The change to a restored cluster removes the target for which a question is waiting.
+      if (mayRepeat && heartbeat.isChangingCluster) return this.catalogOf(subject, false);
+      return heartbeat.following === null ? this.#catalog(this.#empty, { isStale: true }) : this.#forward(subject);
     }
   }
 
@@ -93,42 +106,55 @@ export class ClientCatalog {
     return this.#members;
   }
 
-  #watchOf(subject: Subject): CachedWatch<ServicesCopy> | undefined {
-    const { cache } = this.#parts;
-    if (subject === undefined) return undefined;
-    return subject === "address" ? cache.services(this.#secret) : cache.named(this.#secret, subject.name);
+  async #forward(subject: NonNullable<Subject>): Promise<Catalog> {
+    const name = subject === "address" ? undefined : subject.name;
+    try {
+      return this.#catalog(await this.#parts.forwarded.read(this.#secret, name), {});
+    } catch (error) {
+      return this.#afterDenial(error);
+    }
   }
 
-  #remember(name: string, copy: ServicesCopy): void {
-    if (this.#answered.has(name) || this.#answered.size >= ANSWERED_MAX) return;
-    const isKnown = (one: string): boolean => one.toLowerCase() === name;
-    if ([...copy.names].some(isKnown) || copy.machine(name) !== undefined) this.#answered.add(name);
+  /** Throws any other error. */
+  #afterDenial(error: unknown): Catalog {
+    if (!isDisterError(error, "DISTER_ERR_TOKEN") && !isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+    this.#parts.logger.warn("DNS cannot follow the services", { reason: error.message });
+    this.#denied = this.#refusal();
+    return this.#catalog(this.#empty, { isPublic: false });
   }
 
-  #emptyCatalog(isStale: boolean): Catalog {
-    const { heartbeat } = this.#parts;
-    const { ageMs } = heartbeat;
+  #refusal(): Refusal {
+    const { clock, heartbeat } = this.#parts;
+    return { untilMs: clock.nowMs() + REFUSED_MS, minLogId: heartbeat.minLogId };
+  }
+
+  /** Without a server, a refusal stays, because nothing could replace it. */
+  #counts(refusal: Refusal | undefined): boolean {
+    const { clock, heartbeat } = this.#parts;
+    if (refusal?.minLogId !== heartbeat.minLogId) return false;
+    return heartbeat.following === null || clock.nowMs() < refusal.untilMs;
+  }
+
+  /** Returns a catalog that is not from the cache. */
+  #catalog(state: StateCopy, { isStale = false, isPublic = true }): Catalog {
+    const { ageMs, logId } = this.#parts.heartbeat;
     if (ageMs === null) throw NOT_CACHED;
-    return {
-      state: Object.assign(this.#empty, { appliedLogId: () => heartbeat.logId }),
-      freshness: () => ({ ageMs, isStale, isBehind: false }),
-      isPublic: () => true,
-    };
-  }
-
-  #warn(error: unknown): void {
-    this.#parts.logger.warn("DNS cannot follow the services", { reason: (error as Error).message });
+    this.#empty.logId = logId;
+    return { state, freshness: () => ({ ageMs, isStale, isBehind: false }), isPublic: () => isPublic };
   }
 }
 
-function catalogOf(watch: CachedWatch<ServicesCopy>, isStale: boolean): Catalog {
+function targetOf(subject: NonNullable<Subject>): Target {
+  if (subject === "address") return ALL_TARGET;
+  return subject.type === "node" ? `node ${subject.name}` : `named ${subject.name}`;
+}
+
+function catalogOf(entry: Entry, isStale: boolean): Catalog {
+  const { subscription } = entry;
   return {
-    state: Object.assign(watch.copy, { appliedLogId: () => watch.logId ?? 0 }),
-    freshness() {
-      // A watch that has just been evicted is empty. So is a denied watch, but its denial is a definite answer.
-      const isEvicted = watch.logId === undefined && watch.denial === undefined;
-      return { ageMs: watch.ageMs, isStale: isStale || isEvicted, isBehind: false };
-    },
-    isPublic: () => watch.denial === undefined,
+    state: subscription.copy,
+    // A target that has just been displaced is empty.
+    freshness: () => ({ ageMs: subscription.ageMs, isStale: isStale || entry.state === "removed", isBehind: false }),
+    isPublic: () => true,
   };
 }

@@ -19,7 +19,9 @@ export class ClientMetrics {
       registers,
     });
     gauge(registry, "dister_client_cache_bytes", "Approximate memory of the cache.", () => source.cacheBytes());
-    gauge(registry, "dister_client_cache_watches", "Watches of the cache.", () => source.cacheWatches());
+    gauge(registry, "dister_client_cache_watches", "Names that the cache follows, counted for each token.", () =>
+      source.cacheWatches(),
+    );
     gauge(registry, "dister_client_servers", "Connected servers.", () => source.servers());
   }
 

@@ -6,15 +6,15 @@ import type { Health } from "../features/admin/node-handlers.ts";
 import { viewNode } from "../features/admin/node-view.ts";
 import { clientProblemsOf, problemList } from "../features/problems/problem-list.ts";
 import { certificateExpires, type HostStats } from "../metrics/host-stats.ts";
+import type { Cache } from "./cache.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Servers } from "./servers.ts";
-import type { WatchCache } from "./watch-cache.ts";
 
 interface ClientParts {
   readonly self: Pick<Self, "info">;
   readonly servers: Pick<Servers, "connected" | "isRemoved" | "unavailableReason" | "cluster">;
   readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
-  readonly cache: Pick<WatchCache, "keyCount" | "serviceCount" | "watchCount" | "bytes" | "bytesMax">;
+  readonly cache: Pick<Cache, "keyCount" | "serviceCount" | "size" | "kept" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
   readonly host?: HostStats | undefined;
   readonly isStopping: () => boolean;
@@ -23,17 +23,16 @@ interface ClientParts {
 
 /** Health and status of a client node. */
 export class ClientOperations {
-  /** The list of problems from a server. Each request for the status or the metrics reads it again, with its own token. */
-  collected: readonly NodeProblem[] = [];
   readonly #parts: ClientParts;
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
   }
 
-  get problems(): NodeProblem[] {
+  /** Returns the problems of this node, together with a list from a server. */
+  problemsWith(collected: readonly NodeProblem[]): NodeProblem[] {
     const { problems, self } = this.#parts;
-    return problemList([...clientProblemsOf(problems(), self.info().name), ...this.collected]);
+    return problemList([...clientProblemsOf(problems(), self.info().name), ...collected]);
   }
 
   health(): Health {
@@ -60,7 +59,7 @@ export class ClientOperations {
       node: viewNode(self.info()),
       cluster: servers.cluster || null,
       waitingFor: this.health().reason,
-      nodeProblems: this.problems,
+      nodeProblems: this.problemsWith([]),
       raft: null,
       up: connected.map(({ id }) => id),
       appliedLogId: heartbeat.logId,
@@ -72,7 +71,8 @@ export class ClientOperations {
         leader: heartbeat.leader,
         ageMs: heartbeat.ageMs,
         servers: connected.map(({ id, name, ip, ports }) => ({ id, name, ip, ports })),
-        cache: { watches: cache.watchCount, keys: cache.keyCount, bytes: cache.bytes, bytesMax: cache.bytesMax },
+        cache: { watches: cache.size, keys: cache.keyCount, bytes: cache.bytes, bytesMax: cache.bytesMax },
+        hasAllNames: cache.kept?.state === "loaded",
       },
     };
   }

@@ -16,13 +16,18 @@ import { callersIdOf } from "../dispatch/request-id.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
 import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
 import { encodeForwarded, type Forwarded, type Relayed } from "../transport/forwarded.ts";
-import type { Servers } from "./servers.ts";
+import type { CallOptions, Servers } from "./servers.ts";
 
 /**
  * Time limit for requests that must not be repeated, in milliseconds: a membership change takes two log writes and a
  * hop to the leader.
  */
 const SINGLE_ATTEMPT_MS = 6_000;
+/**
+ * A request leaves a silent server at most this often. Its later attempts wait, because a large request on a slow network makes every
+ * server seem silent.
+ */
+export const MOVES_MAX = 2;
 const NO_BODY = new Uint8Array(0);
 
 /** A request for a server. */
@@ -34,8 +39,6 @@ interface Outgoing extends Pick<ApiRequest, "operation" | "query" | "numberedId"
   readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
   /** Time limit for all attempts together, in milliseconds. Default: the configured limit. */
   readonly holdMs?: number;
-  /** If set, only one attempt is made. It goes to this server, and can use the whole time limit. */
-  readonly server?: NodeId;
 }
 
 interface ForwarderParts {
@@ -84,60 +87,63 @@ export class Forwarder {
   read<Name extends OperationName>(
     operation: Name,
     query: { readonly [Field in keyof OperationQuery<Name>]: string },
-    more: Pick<Outgoing, "secret" | "wait" | "holdMs" | "server">,
+    more: Pick<Outgoing, "secret" | "wait" | "holdMs">,
   ): Promise<Reply<OperationReply<Name>>> {
     return this.send({ operation, query, ...more }) as Promise<Reply<OperationReply<Name>>>;
   }
 
   /**
    * Carries one request to one server, and returns the encoded reply. A server that fails is ranked last for a while.
-   * @param signal - with it, the server is told to cancel the request when the signal aborts or the time is over.
+   * The server is told to cancel the request when the signal aborts, and when this node stops waiting for the reply.
    * @throws DisterError `DISTER_ERR_NO_SERVER` if the request was not sent, else the error of the call.
    */
   async exchange(
     server: NodeId,
     head: Omit<Forwarded, "id"> | Omit<Relayed, "id">,
-    { body, timeoutMs, signal }: { body: Uint8Array; timeoutMs: number; signal: AbortSignal | undefined },
+    { body, signal, ...options }: CallOptions & { body: Uint8Array; signal: AbortSignal | undefined },
   ): Promise<Uint8Array> {
     const { servers } = this.#parts;
     const id = ++this.#lastId;
-    const cancel = (): void => void servers.call(server, "client.cancel", { id }).catch(() => undefined);
-    signal?.addEventListener("abort", cancel);
+    const cancel = (hasMoved: boolean): void =>
+      void servers.call(server, "client.cancel", { id, hasMoved }).catch(() => undefined);
+    const leave = (): void => cancel(false);
+    signal?.addEventListener("abort", leave);
     try {
-      return await servers.call(server, "client.request", encodeForwarded({ ...head, id }, body), timeoutMs);
+      return await servers.call(server, "client.request", encodeForwarded({ ...head, id }, body), options);
     } catch (error) {
-      if (signal !== undefined && isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel();
+      if (isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel(true);
       servers.recordFailure(server, error);
       const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.effect === "none";
       throw isUnsent ? servers.unavailable(error) : error;
     } finally {
-      signal?.removeEventListener("abort", cancel);
+      signal?.removeEventListener("abort", leave);
     }
   }
 
   #send(request: Outgoing, attemptId?: string): Promise<Reply> {
     const { servers, clock, leader, minLogId } = this.#parts;
-    const { body = NO_BODY, wait, holdMs = servers.holdMs, server: only, ...head } = request;
+    const { body = NO_BODY, wait, holdMs = servers.holdMs, ...head } = request;
     const { effect } = ROUTES[request.operation];
     const isOnce = effect === "once";
     const waitMs = wait?.ms ?? 0;
     const waitEndMs = clock.nowMs() + waitMs;
     const requestId = callersIdOf(request) ?? attemptId ?? String(this.#lastId);
+    let attemptCount = 0;
     const attempt = async (deadlineMs: number): Promise<Reply> => {
       if (wait?.signal.aborted) throw new DisterError("DISTER_ERR_CANCELED");
-      const [best] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
-      const server = only ?? best;
+      const [server] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
       if (server === undefined) throw servers.unavailable();
       // Wait at least 1 ms, so that a retry produces the same command. A lock claim without a wait is a different command.
       const waitMsMax = wait && Math.max(1, Math.ceil(waitEndMs - clock.nowMs()));
-      const attemptMs = (waitMsMax ?? 0) + (only === undefined ? CLIENT_ATTEMPT_MS : holdMs);
+      const attemptMs = (waitMsMax ?? 0) + CLIENT_ATTEMPT_MS;
       const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.max(1, Math.min(attemptMs, deadlineMs - clock.nowMs()));
       // The log id is read for each attempt, because the cluster can be replaced in between.
       const sent = { ...head, attemptId, minLogId: effect === "command" ? 0 : minLogId(), waitMsMax };
-      const bytes = await this.exchange(server, sent, { body, timeoutMs, signal: wait?.signal });
+      const canMove = !isOnce && attemptCount++ < MOVES_MAX;
+      const timing = { timeoutMs, waitMs: waitMsMax, isUrgent: effect === "command", canMove };
+      const bytes = await this.exchange(server, sent, { body, signal: wait?.signal, ...timing });
       return this.#unlessServerFailed(server, JSON.parse(Buffer.from(bytes).toString()), isOnce);
     };
-    if (only !== undefined) return attempt(Number.POSITIVE_INFINITY);
     const isRead = effect === "read" || effect === "renewal";
     const reply = retryUntilKnown({
       clock,

@@ -1,4 +1,3 @@
-import type { NodeProblem } from "@dister/types";
 import { type Consistency, type OperationInput, type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../cluster/identity/self.ts";
@@ -20,7 +19,7 @@ import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import { SharedReads } from "./shared-requests.ts";
 
-/** How long the status and the metrics wait for a server's status, in milliseconds. They are then returned without it. */
+/** How long the status waits for that of a server, in milliseconds. It is then returned without it. */
 const STATUS_HOLD_MS = 1_200;
 /** Operations that neither return nor change keys. */
 const OF_SERVICES = /^(?:service|machine|balance|subscriber)\./;
@@ -30,7 +29,7 @@ type CachedQuery = WaitingRead & { consistency?: Consistency; maxStaleMs?: numbe
 interface ClientParts extends BalanceParts {
   readonly reads: ClientReads;
   readonly forwarder: Forwarder;
-  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "ageMs" | "isLarge">;
+  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "ageMs">;
   readonly operations: ClientOperations;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
@@ -70,13 +69,12 @@ export function clientHandlers(parts: ClientParts) {
   const handlers: Partial<Handlers> = {
     ...node,
     "node.metrics": async (_input, call) => {
-      operations.collected = await scrapedProblems(parts, call);
+      await assertMayObserve(parts, call);
       return parts.metrics.text();
     },
     "cluster.status": async (_input, call) => {
       const { members, quorum, memberEvents, nodeProblems } = await clusterStatus(parts, call);
-      operations.collected = nodeProblems;
-      return { ...operations.view, members, quorum, memberEvents };
+      return { ...operations.view, members, quorum, memberEvents, nodeProblems: operations.problemsWith(nodeProblems) };
     },
     "kv.value": cached<"kv.value">(readValue),
     "kv.get": cached<"kv.get">(({ query }, call) => readKey(query, call)),
@@ -90,17 +88,10 @@ export function clientHandlers(parts: ClientParts) {
   return { handlers, forward };
 }
 
-/**
- * Returns the problems of the cluster for the metrics. In a large cluster there are none, because the servers export them, and each
- * scrape of each machine would make the leader search for them. @throws DisterError as {@link clusterStatus}.
- */
-async function scrapedProblems(parts: ClientParts, call: Call): Promise<readonly NodeProblem[]> {
-  const { forwarder, heartbeat } = parts;
+/** @throws DisterError as {@link clusterStatus}. */
+async function assertMayObserve({ forwarder, heartbeat }: ClientParts, call: Call): Promise<void> {
   const { secret } = call.auth.caller;
-  if (!heartbeat.isLarge) return (await clusterStatus(parts, call)).nodeProblems;
-  // This read needs the same right as the metrics.
   if (secret !== undefined || heartbeat.hasTokens) replyData(await forwarder.read("member.list", {}, { secret }));
-  return [];
 }
 
 /**

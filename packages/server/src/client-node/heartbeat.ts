@@ -1,10 +1,10 @@
 import { withJitter } from "@dister/model/scheduling";
-import { type Clock, LIMITS, type Logger, type LogId, type NodeId, type Rng, type Timer } from "@dister/types";
+import type { Clock, Logger, LogId, NodeId, Rng, Timer } from "@dister/types";
 import type { Finding } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import type { Agent } from "../features/agents/agent.ts";
 import { boundedReport } from "../features/problems/problem-list.ts";
-import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
+import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply, heartbeatPeriodMs } from "../peers/client-messages.ts";
 import { PEER_CALLS } from "../peers/peer-calls.ts";
 import type { Servers } from "./servers.ts";
 
@@ -12,14 +12,16 @@ import type { Servers } from "./servers.ts";
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 1_000;
 /**
- * After a gap of this many milliseconds between two answers, the watches start again. After a shorter one, they only catch up, because
- * their server still lists them for drains. Starting them costs four times as much, just when a machine or its server is slow.
+ * For each machine of the fleet, a node waits this many milliseconds longer for an answer, and between failed attempts. Moving a fleet
+ * would not help a slow server, and its calls would disturb an election.
  */
-const GAP_MS_MAX = LIMITS.propagationWaitMsMax / 2;
-/** In a large cluster, a node waits this long for an answer, or a third of its lease. Moving a fleet would not help a slow server. */
-const LARGE_TIMEOUT_MS = 5_000;
-/** In a large cluster, routine work is done this many times less often. */
-const LARGE_FACTOR = 30;
+const PATIENCE_MS_PER_MACHINE = 2.5;
+/** The longest wait for an answer, unless a third of the lease is shorter. */
+const TIMEOUT_MS_MAX = 5_000;
+/** Routine work slows down with the fleet, so that all machines together do as much as this many. It is at most 30 times slower. */
+const ROUTINE = { machines: 25, factorMax: 30 };
+/** An answer is due this many milliseconds after the longest usual hold, because a move costs more than a short stall. */
+const SLACK_MS = 250;
 /** How long after the loss of its server a node expects another server to answer, in milliseconds. */
 const FAILOVER_MS = 1_000;
 
@@ -30,26 +32,20 @@ export interface HeartbeatParts {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
-  /** Called when the node starts or stops following a server, when a failover times out, and after a very late heartbeat. */
-  readonly onFollowing: () => void;
-  /** Called when `minLogId` has grown: a caller may have lost rights, or a heartbeat was late. */
-  readonly onDoubt: () => void;
+  /** Called after each answer, when the server is lost, and when a failover times out. */
+  readonly onChange: () => void;
   /** The problems of this node, which each heartbeat reports. */
   readonly problems: () => readonly Finding[];
   /** The agent of this node, whose lease each heartbeat renews. */
   readonly agent: Pick<Agent, "heartbeat" | "answered">;
   /** If true, the cluster is assumed to have tokens, even before a server has answered. */
   readonly requiresTokens?: boolean | undefined;
-  /** Default: `LIMITS.smallClusterMachinesMax`. */
-  readonly smallMachinesMax?: number | undefined;
-  /** Called when the cluster has turned out to be small or large, or has changed between the two. */
-  readonly onSize: () => void;
 }
 
 /**
  * Keeps a client node in touch with one server, the *followed* server. The node repeats a call that the server answers once a
- * second, as long as the server's state is current. The node's cache watches keys and services at the same server. Each answer
- * therefore also confirms that a cached value is still current if its watch has reported no change. The call is the only sign of life that the
+ * second, as long as the server's state is current. The node's cache has its subscriptions at the same server. Each answer
+ * therefore also confirms that a cached value is still current if its subscription has reported no change. The call is the only sign of life that the
  * node's agent gives.
  *
  * The heartbeat is in one of four states: a server is followed and its last answer is recent (`isFresh`); a server is followed
@@ -109,14 +105,10 @@ export class Heartbeat {
     return this.#last?.machineCount;
   }
 
-  /** True if the cluster is known to have more machines than a small one. */
-  get isLarge(): boolean {
-    return (this.machineCount ?? 0) > (this.#parts.smallMachinesMax ?? LIMITS.smallClusterMachinesMax);
-  }
-
-  /** Returns the time until the next turn of some routine work, which a small cluster does every `smallMs`. */
+  /** Returns the time until the next turn of some routine work, which a few machines do every `smallMs`. */
   routineMs(smallMs: number): number {
-    return this.isLarge ? Math.round(withJitter(LARGE_FACTOR * smallMs, this.#parts.rng)) : smallMs;
+    const factor = Math.min((this.machineCount ?? 0) / ROUTINE.machines, ROUTINE.factorMax);
+    return Math.max(smallMs, Math.round(withJitter(factor * smallMs, this.#parts.rng)));
   }
 
   /** The ids of the members, according to the last heartbeat. */
@@ -154,7 +146,7 @@ export class Heartbeat {
   }
 
   /**
-   * The log id that a cached watch must reach to count as current. A watch that is further behind may have missed changes while
+   * The log id that a copy must reach to count as current. A copy that is further behind may have missed changes while
    * this node was disconnected, or may not have been checked against the newest access rules.
    */
   get minLogId(): LogId {
@@ -207,8 +199,10 @@ export class Heartbeat {
         if (!servers.stopped) this.#lose((error as Error).message);
       }
       if (this.#following !== null || servers.stopped) continue;
+      if (failureCount === 1 && this.isFailingOver) continue;
       // If a second server fails too, there is probably an election, which thousands of calls would disturb.
-      const pauseMs = this.isLarge && failureCount > 1 ? withJitter(RETRY_MS_MAX, rng) : this.retryMs;
+      const patienceMs = failureCount > 1 ? withJitter(Math.min(RETRY_MS_MAX, this.#patienceMs), rng) : 0;
+      const pauseMs = Math.max(this.retryMs, patienceMs);
       this.#pause = new AbortController();
       await sleep(clock, pauseMs, this.#pause.signal);
     }
@@ -216,53 +210,49 @@ export class Heartbeat {
   }
 
   async #beat(server: NodeId): Promise<void> {
-    const { servers, clock, logger, onFollowing, onDoubt } = this.#parts;
+    const { servers, clock, logger, onChange } = this.#parts;
     const sentMs = clock.nowMs();
     const problems = boundedReport(this.#parts.problems());
     const agent = this.#parts.agent.heartbeat();
-    const reply = await servers.call(
-      server,
-      "client.heartbeat",
-      { waits: this.isFresh, agent, problems },
-      this.#timeoutMs(agent?.leaseMs),
-    );
-    const wasFresh = this.isFresh;
-    const isListed = this.#following !== null && clock.nowMs() - this.#sentMs <= GAP_MS_MAX;
-    const wasLarge = this.#last && this.isLarge;
-    const rulesLogId = this.#last?.rulesLogId;
+    const waits = this.isFresh;
+    const waitMs = waits ? heartbeatPeriodMs(agent?.leaseMs) + SLACK_MS : 0;
+    const timing = { waitMs, timeoutMs: this.#timeoutMs(agent?.leaseMs), canMove: true };
+    const reply = await servers.call(server, "client.heartbeat", { waits, agent, problems }, timing);
+    if (!this.isFresh) this.#firstLogId = reply.logId;
     if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });
     this.#endFailover();
     this.#following = server;
     this.#last = reply;
     this.#sentMs = sentMs;
-    if (!wasFresh) this.#firstLogId = reply.logId;
-    if (!isListed) onFollowing();
-    if (reply.rulesLogId !== rulesLogId || (isListed && !wasFresh)) onDoubt();
-    if (this.isLarge !== wasLarge) this.#parts.onSize();
+    onChange();
     if (reply.agent !== null) this.#parts.agent.answered(reply.agent);
+  }
+
+  get #patienceMs(): number {
+    return (this.machineCount ?? 0) * PATIENCE_MS_PER_MACHINE;
   }
 
   #timeoutMs(leaseMs = Number.POSITIVE_INFINITY): number {
     const { timeoutMs } = PEER_CALLS["client.heartbeat"];
-    return this.isLarge ? Math.max(timeoutMs, Math.min(LARGE_TIMEOUT_MS, leaseMs / 3)) : timeoutMs;
+    return Math.max(timeoutMs, Math.min(timeoutMs + this.#patienceMs, TIMEOUT_MS_MAX, leaseMs / 3));
   }
 
   #lose(reason: string): void {
     if (this.#following === null) return;
-    const { clock, logger, onFollowing } = this.#parts;
+    const { clock, logger, onChange } = this.#parts;
     logger.warn("following no server", { reason });
     this.#following = null;
     this.#lostMs = clock.nowMs();
     this.#startFailover();
-    onFollowing();
+    onChange();
   }
 
   #startFailover(): void {
-    const { clock, onFollowing } = this.#parts;
+    const { clock, onChange } = this.#parts;
     this.#failover?.cancel();
     this.#failover = clock.setTimer(FAILOVER_MS, () => {
       this.#endFailover();
-      onFollowing();
+      onChange();
     });
   }
 

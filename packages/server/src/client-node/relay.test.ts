@@ -53,6 +53,7 @@ it("local reads include a write of the Consul API", async () => {
     reads: { answered },
     credentials,
     followed: () => null,
+    session: "r",
     clock,
   });
   const request = { method: "PUT", url: "/v1/agent/service/register", secret: undefined, body: new Uint8Array(0) };
@@ -75,6 +76,7 @@ it("a blocking query continues with the rest of its wait, also after each server
     reads: { answered: () => undefined },
     credentials,
     followed: () => null,
+    session: "r",
     clock,
   });
   const repeatUrl = vi.fn(String);

@@ -20,7 +20,7 @@ function server(cluster: string, role: "leader" | "follower" = "leader"): KnownP
 /** Returns the cluster that a client node of `OWN` follows when it is connected to some servers, and how often it has changed. */
 function followed(connected: KnownPeer[], { isBusy = false, leaderlessMs = 9_999 } = {}): [string, number] {
   let replaced = 0;
-  const directory = { formed: () => connected, all: () => connected };
+  const directory = { formed: () => connected, all: () => connected, get: () => undefined };
   const discovery = { refusal: null, isBusy, isRemoved: false };
   const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };
   const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => replaced++ });
@@ -62,7 +62,7 @@ it("a client node stays with a leader that does not answer its heartbeats", () =
 
 it("a new node that knows of a second cluster waits a while for its server, and then chooses the one that is connected", () => {
   const clock = new ManualClock();
-  const directory = { formed: () => [server(OWN)], all: () => [server(OWN), server(FOREIGN)] };
+  const directory = { formed: () => [server(OWN)], all: () => [server(OWN), server(FOREIGN)], get: () => undefined };
   const parts = {
     directory,
     discovery: { refusal: null, isBusy: false, isRemoved: false },

@@ -18,6 +18,7 @@ import { boundedReport } from "../features/problems/problem-list.ts";
 import { classifyError } from "../gateway/retry.ts";
 import type { PeerCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
+import { type Expectation, ServerSilence } from "./server-silence.ts";
 
 /** Time for which a failed server is ranked last, in milliseconds. */
 const AVOID_MS = 2_000;
@@ -25,6 +26,13 @@ const AVOID_MS = 2_000;
 const LEADERLESS_MS = 10_000;
 /** How long a node without a cluster waits for the connection to a known server of a second cluster, in milliseconds. */
 const DOUBT_MS = 3_000;
+/** The time limit of a probe, in milliseconds. A silent server is ranked last until then, which is longer than its connection lasts. */
+const PROBE_MS = 10_000;
+/** The first state version whose servers serve subscriptions, and know the request ids of Consul's writes. */
+const SUBSCRIPTIONS_VERSION = 6;
+
+/** How one call is made. `timeoutMs` overrides the time limit of its kind. */
+export type CallOptions = Expectation & { readonly timeoutMs?: number | undefined };
 
 /**
  * Tracks the servers to which a client node is connected, ranks them, and calls them.
@@ -33,7 +41,7 @@ const DOUBT_MS = 3_000;
  * a cluster of the same lineage, in {@link refresh}. Servers of other clusters are never used. They only hear why the node cannot follow them.
  */
 export class Servers {
-  readonly #directory: Pick<PeerDirectory, "formed" | "all">;
+  readonly #directory: Pick<PeerDirectory, "formed" | "all" | "get">;
   readonly #discovery: Pick<Discovery, "isBusy" | "refusal" | "isRemoved">;
   readonly #peers: Peers;
   readonly #clock: Clock;
@@ -42,6 +50,7 @@ export class Servers {
   readonly #replaced: () => void;
   /** For each server that has failed, the time until which it is ranked last. */
   readonly #avoidUntilMs = new Map<NodeId, number>();
+  readonly #silence: ServerSilence;
   #cluster: ClusterId;
   /** Since when the followed cluster has had no leader; null while it has one. */
   #leaderlessSinceMs: number | null = null;
@@ -56,7 +65,7 @@ export class Servers {
    */
   constructor(
     parts: {
-      directory: Pick<PeerDirectory, "formed" | "all">;
+      directory: Pick<PeerDirectory, "formed" | "all" | "get">;
       discovery: Pick<Discovery, "isBusy" | "refusal" | "isRemoved">;
       peers: Peers;
       clock: Clock;
@@ -72,6 +81,11 @@ export class Servers {
     this.#cluster = options.cluster;
     this.#holdMs = options.holdMs;
     this.#replaced = options.replaced;
+    this.#silence = new ServerSilence({
+      probe: (id) => parts.peers.call(id, "client.cancel", { id: 0 }, PROBE_MS),
+      connected: () => (this.#stopped ? [] : this.connected.map(({ id }) => id)),
+      clock: parts.clock,
+    });
   }
 
   /** Ends all waits and retries. */
@@ -98,6 +112,11 @@ export class Servers {
     this.#settle();
     const servers = this.#found().flatMap(({ info }) => (info.cluster === this.#cluster ? [info] : []));
     return servers.sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  /** False for a server of 0.6.0, to which a cluster can return until its upgrade is finished. */
+  isOfThisRelease(id: NodeId): boolean {
+    return (this.#directory.get(id)?.info.stateVersion ?? 0) >= SUBSCRIPTIONS_VERSION;
   }
 
   /** True if a server has refused this node as removed from the cluster. */
@@ -151,7 +170,7 @@ export class Servers {
     const title = `The node follows no cluster (${obstacle.reason})`;
     const request = { waits: true, problems: boundedReport([{ type: "agent", title, advice: `${obstacle.remedy}.` }]) };
     this.#isReporting = true;
-    await Promise.allSettled(this.#found().map(({ info }) => this.call(info.id, "client.heartbeat", request)));
+    await Promise.allSettled(this.#found().map(({ info }) => this.#peers.call(info.id, "client.heartbeat", request)));
     this.#isReporting = false;
   }
 
@@ -167,13 +186,17 @@ export class Servers {
   }
 
   /**
-   * Connected servers in order of preference for a key; recently failed ones come last.
+   * Connected servers in order of preference for a key; recently failed ones come last, but before silent ones.
    * @param preferred - ranked first if connected.
    */
   ranked(key: string, preferred: NodeId | null = null): NodeId[] {
     const nowMs = this.#clock.nowMs();
     const ids = rankByKey(key, this.connected, ({ id }) => id).map(({ id }) => id);
-    const penalty = (id: NodeId): number => ((this.#avoidUntilMs.get(id) ?? 0) > nowMs ? 2 : id === preferred ? 0 : 1);
+    const penalty = (id: NodeId): number => {
+      if (this.#silence.isSilent(id)) return 3;
+      if ((this.#avoidUntilMs.get(id) ?? 0) > nowMs) return 2;
+      return id === preferred ? 0 : 1;
+    };
     return ids.sort((a, b) => penalty(a) - penalty(b)); // The sort is stable and keeps the order by key.
   }
 
@@ -192,9 +215,15 @@ export class Servers {
     return true;
   }
 
-  /** Calls one server. */
-  call<N extends PeerCall>(to: NodeId, name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>> {
-    return this.#peers.call(to, name, request, timeoutMs).catch(rethrowAsUnavailable);
+  /** Calls one server. @throws DisterError as {@link Peers.call} and {@link ServerSilence.watch}. */
+  call<N extends PeerCall>(
+    to: NodeId,
+    name: N,
+    request: PeerRequest<N>,
+    options: CallOptions = {},
+  ): Promise<PeerReply<N>> {
+    const call = this.#peers.call(to, name, request, options.timeoutMs);
+    return this.#silence.watch(to, call, options).catch(rethrowAsUnavailable);
   }
 
   unavailable(cause?: unknown): DisterError {

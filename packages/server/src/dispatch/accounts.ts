@@ -148,6 +148,16 @@ export class Holding {
     }
   }
 
+  /**
+   * Adds to the amount. Unlike with {@link set}, what is already reserved counts toward the caller's limit.
+   * @throws DisterError as {@link set}.
+   */
+  grow(amount: number): void {
+    const budget = this.#budget!;
+    if (budget.usedBy(this.caller) >= budget.allowedTo(this.caller)) throw budget.refusal(this.caller, true);
+    this.set(budget.resource, this.caller, this.amount + amount);
+  }
+
   /** Records that the connection or call has made progress, so that it does not count as stalled for the next `yieldsInMs`. */
   refresh(yieldsInMs: number): void {
     const budget = this.#budget;
@@ -219,7 +229,7 @@ class Budget {
       const largest = isAtLimit ? this.#accounts.get(caller)! : this.#largest();
       const [oldest] = largest.holdings;
       if (largest.used <= used + amount && oldest!.yieldsAtMs > this.#clock.nowMs()) {
-        throw this.#refusal(caller, isAtLimit);
+        throw this.refusal(caller, isAtLimit);
       }
       this.counts.displaced++;
       oldest!.release();
@@ -264,7 +274,7 @@ class Budget {
     return largest!;
   }
 
-  #refusal(caller: AccountKey, isAtLimit: boolean): DisterError {
+  refusal(caller: AccountKey, isAtLimit: boolean): DisterError {
     this.counts.refused++;
     const use: AccountUse = isAtLimit
       ? { caller: nameOf(caller), resource: this.resource, used: this.usedBy(caller), allowed: this.allowedTo(caller) }

@@ -85,6 +85,9 @@ export interface ApiRequest {
 /** The abort reason when a caller is gone. All signals share this one object, because thousands of callers can leave at once. */
 export const CALLER_GONE = new DisterError("DISTER_ERR_CANCELED");
 
+/** The abort reason when a client node no longer waits for this server. It may have repeated the request at another one. */
+export const CALLER_MOVED = new DisterError("DISTER_ERR_CANCELED");
+
 export function errorBody({ message, code, details }: DisterError): ApiError {
   return { code, detail: message, ...(Object.keys(details).length > 0 && { details }) };
 }

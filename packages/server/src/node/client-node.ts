@@ -1,12 +1,14 @@
 import { rankByKey } from "@dister/balance";
-import { DisterError, LIMITS, type NodeInfo, type ObservedAddress, ROLE, type Timer } from "@dister/types";
+import { DisterError, LIMITS, type NodeId, type NodeInfo, type ObservedAddress, ROLE, type Timer } from "@dister/types";
 import { type AdapterRelay, ANONYMOUS, drawHexId, type Finding } from "@dister/types/internal";
 import { checkNoSurplus } from "@dister/types/internal/arguments";
+import { Cache } from "../client-node/cache.ts";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
 import { ClientReads } from "../client-node/client-reads.ts";
 import { saveFollowedCluster } from "../client-node/followed-cluster.ts";
+import { ForwardedCatalogs } from "../client-node/forwarded-catalogs.ts";
 import { Forwarder, replyData } from "../client-node/forwarder.ts";
 import { clientHandlers } from "../client-node/handlers.ts";
 import { Heartbeat } from "../client-node/heartbeat.ts";
@@ -14,7 +16,6 @@ import { withOwnAgent } from "../client-node/own-instances.ts";
 import { Relay } from "../client-node/relay.ts";
 import { ServerConnections } from "../client-node/server-connections.ts";
 import { Servers } from "../client-node/servers.ts";
-import { WatchCache } from "../client-node/watch-cache.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { addressKey } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -42,12 +43,12 @@ import type { ClientNodeOptions } from "./node-options.ts";
  */
 const REFRESH_MS = 2_000;
 const SEARCH_MS = 100;
-/** In a large cluster, the connections are looked after at this interval, in milliseconds. */
-const LARGE_SEARCH_MS = 1_000;
+/** The connections are looked after at an interval of a millisecond for each machine of the fleet, but at most of this many. */
+const SEARCH_MS_MAX = 1_000;
 
 /**
  * A node that stores no data and is not a member. It finds the servers of the cluster, and serves the same API on its own machine
- * by forwarding requests. It answers local reads from a cache, which watches the keys and services that its callers have read.
+ * by forwarding requests. It answers local reads from a cache, which follows the keys and services that its callers have read.
  */
 export class ClientNode {
   /** @internal */
@@ -73,9 +74,10 @@ export class ClientNode {
    */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
   readonly #components: ClientComponents;
+  readonly #connections: ServerConnections;
   readonly #servers: Servers;
   readonly #heartbeat: Heartbeat;
-  readonly #cache: WatchCache;
+  readonly #cache: Cache;
   readonly #dispatcher: Dispatcher;
   readonly #api: Pick<HttpApi, "listen" | "close">;
   readonly #slowness: SlownessMonitor;
@@ -108,7 +110,8 @@ export class ClientNode {
       onEnded: (method, outcome) => this.metrics.call(method, outcome),
     });
     peers.serve<ClientNodeCall>({ peers: (_request, from) => this.discovery.peersFor(from) });
-    const connections = new ServerConnections({ transport, heartbeat: () => this.#heartbeat, clock });
+    const connections = new ServerConnections({ transport, heartbeat: () => this.#heartbeat, clock, rng });
+    this.#connections = connections;
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport: connections, others: { take: () => false }, clock });
     const { directory } = this;
@@ -127,7 +130,7 @@ export class ClientNode {
     const servers = this.#servers;
     const { heartbeat, forwarder, cache, reads } = clientCache(
       components,
-      { servers, metrics: this.metrics, problems, directory, agent: () => this.agent, catalog: () => this.#catalog },
+      { servers, metrics: this.metrics, problems, agent: () => this.agent, catalog: () => this.#catalog },
       settings,
     );
     this.#heartbeat = heartbeat;
@@ -162,7 +165,8 @@ export class ClientNode {
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) => {
       const sent = settings.isUnencrypted ? undefined : secret;
-      this.#catalog = new ClientCatalog({ cache, reads, servers: () => this.usableServers, heartbeat, logger }, sent);
+      const sources = { cache, reads, forwarded: new ForwardedCatalogs(forwarder), servers: () => this.usableServers };
+      this.#catalog = new ClientCatalog({ ...sources, heartbeat, clock, logger }, sent);
       return this.#catalog;
     };
     const own = { agent, self, network, loopbackNames: settings.checks?.loopbackNames ?? [] };
@@ -185,8 +189,8 @@ export class ClientNode {
     const hasCluster = (): boolean => this.servers.length > 0 && !this.#servers.isLost;
     const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
     const pace = {
-      searchMs: () => (this.#heartbeat.isLarge ? LARGE_SEARCH_MS : this.#heartbeat.retryMs),
-      isSearching: () => !this.#heartbeat.isLarge || this.#heartbeat.following === null,
+      searchMs: () => Math.max(this.#heartbeat.retryMs, Math.min(SEARCH_MS_MAX, this.#heartbeat.machineCount ?? 0)),
+      isResting: () => this.#connections.isResting,
       routineMs: (smallMs: number) => this.#heartbeat.routineMs(smallMs),
     };
     return new Discovery(
@@ -213,7 +217,7 @@ export class ClientNode {
         quorum: () => null,
         notReady: () => this.notReady,
         ageMs: () => this.#heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
-        problems: () => this.operations.problems,
+        problems: () => this.operations.problemsWith([]),
         keyCount: () => this.#cache.keyCount,
         stateBytes: () => this.#cache.bytes,
         peersUp: () => this.#servers.connected.length,
@@ -275,13 +279,12 @@ export class ClientNode {
   }
 
   /**
-   * The servers that the programs of this machine can use. In a large cluster, those include servers to which this node is not
-   * connected.
+   * The servers that the programs of this machine can use. Those include the servers that this node has yet to dial.
    * @internal
    */
   get usableServers(): readonly NodeInfo[] {
-    const { isLarge, memberIds } = this.#heartbeat;
-    if (!isLarge) return this.servers;
+    const { memberIds } = this.#heartbeat;
+    if (!this.#connections.isResting) return this.servers;
     const known = this.directory.all().map(({ info }) => info);
     return known.filter(({ id, role }) => role === ROLE.server && memberIds.includes(id));
   }
@@ -290,7 +293,8 @@ export class ClientNode {
   observe(info: NodeInfo, address?: ObservedAddress): void {
     checkObserved(info, address);
     this.directory.observe(info, address);
-    if (this.#heartbeat.isLarge) this.directory.refresh();
+    // This ends the attempts to connect to the other servers, if the node must rest now.
+    this.directory.refresh();
     this.#heartbeat.tryNow();
   }
 
@@ -331,15 +335,20 @@ export class ClientNode {
     });
   }
 
-  /** In a large cluster, the servers are asked only rarely, when the members have changed, and while a restored cluster elects its leader. */
+  /**
+   * As a routine, only the followed server is asked. All are asked when the members have changed, while the node lacks a server, and
+   * while a restored cluster elects its leader.
+   */
   async #askForPeers(): Promise<void> {
-    const heartbeat = this.#heartbeat;
+    const { following, memberIds: ids } = this.#heartbeat;
     const nowMs = this.#components.clock.nowMs();
-    const memberIds = heartbeat.memberIds.join();
+    const memberIds = ids.join();
     const isUnchanged = memberIds === this.#asked.memberIds && !this.#servers.mayBeReplaced;
-    if (heartbeat.isLarge && nowMs < this.#asked.dueMs && isUnchanged) return;
-    this.#asked = { dueMs: nowMs + heartbeat.routineMs(REFRESH_MS), memberIds };
-    await this.discovery.refresh(heartbeat.isLarge);
+    if (nowMs < this.#asked.dueMs && isUnchanged) return;
+    this.#asked = { dueMs: nowMs + this.#heartbeat.routineMs(REFRESH_MS) - REFRESH_MS, memberIds };
+    const isKnown = (id: NodeId): boolean =>
+      isUnchanged && following !== null && this.servers.some((one) => one.id === id);
+    await this.discovery.refresh((id) => this.directory.isUp(id) && (id === following || !isKnown(id)));
   }
 }
 
@@ -347,7 +356,6 @@ interface ClientCacheParts {
   readonly servers: Servers;
   readonly metrics: Metrics;
   readonly problems: () => Finding[];
-  readonly directory: PeerDirectory;
   /** Functions, because these parts are created later. */
   readonly agent: () => Agent;
   readonly catalog: () => ClientCatalog | undefined;
@@ -356,8 +364,8 @@ interface ClientCacheParts {
 /** Creates the heartbeat, the forwarder that sends requests to the servers, and the cache in front of it. */
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
-  { servers, metrics, problems, directory, agent, catalog }: ClientCacheParts,
-  { cacheBytes: bytesMax, api, smallMachinesMax }: ClientSettings,
+  { servers, metrics, problems, agent, catalog }: ClientCacheParts,
+  { cacheBytes: bytesMax, api }: ClientSettings,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
     servers,
@@ -367,15 +375,11 @@ function clientCache(
     logger,
     problems,
     agent: { heartbeat: () => agent().heartbeat(), answered: (answer) => agent().answered(answer) },
-    smallMachinesMax,
-    onSize: () => catalog()?.followSize(),
     requiresTokens: api.requiresTokens,
-    onFollowing: () => {
-      cache.connect();
-      // This starts or ends the attempts to connect to the other servers.
-      if (heartbeat.isLarge) directory.refresh();
+    onChange: () => {
+      catalog()?.followSize();
+      cache.refresh();
     },
-    onDoubt: () => cache.verify(),
   });
   const session = drawHexId(rng);
   const forwarder = new Forwarder({
@@ -385,10 +389,10 @@ function clientCache(
     leader: () => heartbeat.leader,
     minLogId: () => reads.minLogId,
   });
-  const cache = new WatchCache({ forwarder, heartbeat, clock, rng }, { bytesMax, name: self.info().name, id: session });
+  const cache = new Cache({ servers, heartbeat, clock, rng }, { bytesMax, name: self.info().name, id: session });
   const tally = new ClientMetrics(metrics.registry, {
     cacheBytes: () => cache.bytes,
-    cacheWatches: () => cache.watchCount,
+    cacheWatches: () => cache.size,
     servers: () => servers.connected.length,
   });
   const reads: ClientReads = new ClientReads({ cache, tally });
@@ -413,7 +417,16 @@ function clientAgent(
   const isUnencrypted = options.isUnencrypted === true;
   const credentials = () => agent.credentials();
   const followed = () => heartbeat.following;
-  const link = new Relay({ self: self.id, servers, forwarder, reads, followed, credentials, clock });
+  const link = new Relay({
+    self: self.id,
+    servers,
+    forwarder,
+    reads,
+    followed,
+    credentials,
+    clock,
+    session: drawHexId(rng),
+  });
   // Without certificates, others could read the token on its way. A cluster that needs a token then refuses the agent.
   const token = isUnencrypted ? undefined : options.agent?.token;
   const agent: Agent = new Agent(

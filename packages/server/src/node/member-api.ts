@@ -31,6 +31,7 @@ import { ownerHandlers } from "../features/owners/handlers.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { serviceHandlers } from "../features/services/handlers.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
+import { Subscriptions } from "../features/subscriptions/subscriptions.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
 import { nodeTokenHandlers } from "../features/tokens/node-handlers.ts";
 import { leaveHandler, removeNodes } from "../features/tokens/node-removal.ts";
@@ -75,7 +76,7 @@ export type MemberApi = ReturnType<typeof memberApi>;
 
 /** Assembles the API of a member: the handlers of all features, the dispatcher, and the transports that feed it. */
 export function memberApi(components: NodeComponents, cluster: ClusterParts, options: MemberSettings) {
-  const { self, identity, log, state, transport, host, network, scheduler, clock, rng, logger } = components;
+  const { self, identity, state, transport, host, network, scheduler, clock, rng, logger } = components;
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
@@ -90,16 +91,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const asAgent = agentWrite(() => dispatcher, accounts, options.agent?.token);
   const agents = new MemberAgents(components, { member, peers, reads, writes, asAgent, control }, options);
   const clients = new ClientNodes({ state, member, agents: agents.server, accounts, clock });
-  const subscribers = new Subscribers({ state, accounts, clock });
-  const propagation = new PropagationTracker({
-    self: self.id,
-    member,
-    peers,
-    subscribers,
-    scheduler,
-    clock,
-    isRestarted: log.lastIndex() > 0,
-  });
+  const { subscriptions, subscribers, propagation } = memberSubscribers(components, cluster, { reads, control });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
@@ -144,7 +136,9 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const peerHandlers = {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
     ...agents.handlers,
-    "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
+    "client.cancel": (request, _from, closed) => forwarded.cancel(request, closed),
+    "client.subscribe": (bytes, from, closed) => subscriptions.handle(bytes, from, closed),
+    "client.unsubscribe": ({ id }, _from, closed) => subscriptions.close(id, closed),
     "client.heartbeat": async (call, from, closed) => ({
       ...(await clients.heartbeat(call, from, closed)),
       memberIds: members().map(({ id }) => id),
@@ -164,10 +158,27 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     agents.server.stop();
     watches.stop();
     subscribers.stop();
+    subscriptions.stop();
     await http.close();
     agents.stop();
   };
   return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, close };
+}
+
+/** Creates the parts that know who follows a key or a service, and that wait for them in a drain. */
+function memberSubscribers(
+  { self, log, state, scheduler, clock }: NodeComponents,
+  { member, peers, accounts }: ClusterParts,
+  { reads, control }: { reads: Reads; control: AccessControl },
+) {
+  const subscriptions = new Subscriptions({ state, reads, control, accounts, scheduler, clock });
+  const subscribers = new Subscribers({ state, subscriptions, accounts, clock });
+  const parts = { self: self.id, member, peers, subscribers, scheduler, clock };
+  return {
+    subscriptions,
+    subscribers,
+    propagation: new PropagationTracker({ ...parts, isRestarted: log.lastIndex() > 0 }),
+  };
 }
 
 function memberControl(

@@ -7,6 +7,7 @@ import {
   type LogId,
   type Member,
   type NodeId,
+  type StateReader,
 } from "@dister/types";
 import {
   type Backend,
@@ -18,12 +19,13 @@ import {
   type InstanceName,
   NO_MEMBERSHIP,
   type Permission,
-  type ServiceReport,
 } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { LeaseOwners, Policy } from "../dispatch/policy.ts";
+import { RelayedWrites } from "../dispatch/relayed-writes.ts";
+import { CALLER_MOVED } from "../dispatch/request.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
-import type { WriteSource, Writes } from "../dispatch/writes.ts";
+import type { Writes } from "../dispatch/writes.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import type { PropagationTracker } from "../features/watches/propagation.ts";
@@ -36,7 +38,7 @@ const DNS_WAIT_MS = 1_000;
 
 interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
-  readonly state: BackendState & LeaseOwners;
+  readonly state: BackendState & LeaseOwners & Pick<StateReader, "outcome">;
   readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseRenewals }>;
   readonly control: AccessControl;
   readonly writes: Writes;
@@ -89,7 +91,7 @@ export class MemberBackend implements Backend {
   }
 
   open(caller: Caller, name: string): BackendCall {
-    const { control, writes } = this.#parts;
+    const { control } = this.#parts;
     const { secret } = caller;
     const auth = new RequestAuth(control, new AdapterCaller(caller, control), name);
     /** Returns the caller's policy, or undefined for a caller without a token that has no rights. */
@@ -101,7 +103,7 @@ export class MemberBackend implements Backend {
         throw error;
       }
     };
-    const source: WriteSource = { auth };
+    const source = new RelayedWrites(this.#parts, auth, caller.attempt);
     return {
       identify: () => auth.identify(),
       require: (needs) => auth.require(needs),
@@ -110,7 +112,12 @@ export class MemberBackend implements Backend {
       names: (right) => policyIfAny()?.names(right) ?? [],
       write: (command) => {
         auth.isAudited = true;
-        return writes.write(command, source);
+        return source.write(command);
+      },
+      endEarlierAttempts: () => source.endEarlier(),
+      report: async (reports) => {
+        if (caller.attempt?.hasMoved()) throw CALLER_MOVED;
+        await sendReports(this.#parts, reports);
       },
       end: (outcome) => auth.end(outcome, source.logId),
     };
@@ -124,10 +131,6 @@ export class MemberBackend implements Backend {
     const changes = removed.instances.map((name) => ({ ...name, mode: "draining" as const }));
     const options = { waitMs, minWaitMs: DNS_WAIT_MS, signal: new AbortController().signal };
     await this.#parts.propagation.waitUntilAcknowledged({ logId: removed.logId, changes }, options);
-  }
-
-  async report(reports: readonly ServiceReport[]): Promise<void> {
-    await sendReports(this.#parts, reports);
   }
 }
 

@@ -99,7 +99,6 @@ const SHARED_OPTIONS = {
       dampingMs: duration,
     }),
   ),
-  smallMachinesMax: amount,
 };
 
 const checkClientOptions = accepts.fields<ClientNodeOptions>({

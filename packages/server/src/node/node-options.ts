@@ -61,11 +61,6 @@ export interface NodeOptions {
    */
   readonly host?: HostStats | undefined;
   /**
-   * Replaces `LIMITS.smallClusterMachinesMax`, so that a test with a few machines can run as a large cluster does.
-   * @internal
-   */
-  readonly smallMachinesMax?: number;
-  /**
    * For simulations: replaces `setImmediate`.
    * @internal
    */

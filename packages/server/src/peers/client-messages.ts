@@ -20,7 +20,7 @@ export const CLIENT_ATTEMPT_MS = 1_500;
 export const HEARTBEAT_MS = 1_000;
 /**
  * How long a server holds a heartbeat at most, if it has no leader when the answer is due. An election then goes unnoticed by the
- * client nodes, which would otherwise all open their watches again. With the heartbeat before, it stays below
+ * client nodes, which would otherwise all look for another server. With the heartbeat before, it stays below
  * `HEARTBEAT_SILENT_MS_MAX`.
  */
 export const HEARTBEAT_HOLD_MS_MAX = 1_800;
@@ -29,6 +29,14 @@ export const HEARTBEAT_HOLD_MS_MAX = 1_800;
  * less than `LIMITS.subscriberAbsenceMsMax`, so the node stops trusting its cache before a drain stops waiting for the node.
  */
 export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
+
+/** How many heartbeats an agent sends at least per TTL of its lease. Two in a row can be lost without ending the lease. */
+export const HEARTBEATS_PER_LEASE = 4;
+
+/** Returns the interval between the heartbeats of a node, in milliseconds. @param leaseMs - of its agent, if that runs. */
+export function heartbeatPeriodMs(leaseMs = Number.POSITIVE_INFINITY): number {
+  return Math.min(HEARTBEAT_MS, leaseMs / HEARTBEATS_PER_LEASE);
+}
 
 /** The times within a period at which a server answers heartbeats. A call that arrives just before its time waits for the next. */
 const HEARTBEAT_SLOTS = 10;

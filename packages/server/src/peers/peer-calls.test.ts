@@ -61,7 +61,7 @@ it("each call between nodes rejects malformed requests of an allowed caller", as
   const { rpc } = member!.node.components;
   const wrongTypes = ["-7", '"text"', "{}", "[{}]", '{"name":7,"to":7,"after":[],"lowest":7,"votes":[7]}'];
   for (const method of METHODS) {
-    const isJson = PEER_CALLS[method].request !== "bytes";
+    const isJson = PEER_CALLS[method].request !== "bytes" || method === "client.subscribe";
     for (const body of ["{", "\xff", ...wrongTypes]) {
       const code = isJson && wrongTypes.includes(body) ? "DISTER_ERR_INVALID" : "DISTER_ERR_MESSAGE";
       const outcome = await outcomeOf(rpc, server!, method, Buffer.from(body, "latin1"));
@@ -93,6 +93,10 @@ it("B15: replies to client nodes never include passwords of checks", async () =>
     answers.push(await outcomeOf(client, server!, "client.request", request));
   }
   expect(answers.at(-1)).toContain("a client node cannot create a backup");
+  const open = { name: "n", subscriber: "s", held: [], items: [] };
+  const subscription = { id: 1, logId: 0, open, ask: { remove: [], add: ["all"], minLogId: 0 } };
+  answers.push(await outcomeOf(client, server!, "client.subscribe", Buffer.from(JSON.stringify(subscription))));
+  expect(answers.at(-1)).toContain('"db1"');
   expect(answers.join("\n")).toContain('"db1"');
   expect(answers.join("\n")).not.toContain("hunter2");
 });

@@ -35,6 +35,7 @@ import {
   type MembersView,
   ObserverReportSchema,
 } from "./member-messages.ts";
+import { SUBSCRIPTION_REPLY_MS } from "./subscription-messages.ts";
 
 /**
  * Who can make a call. `node`: any node of the group, including client nodes. `server`: servers and monitors, even while they are
@@ -87,10 +88,21 @@ export const PEER_CALLS = Object.freeze({
   "agent.instances": { from: "node", request: AgentSchema, reply: reply<AgentInstances>(), timeoutMs: 3_000 },
   /** Sends the check results of an agent to any member, which passes them to the leader in `health.heartbeats`. */
   "agent.votes": { from: "node", request: AgentVotesSchema, reply: reply<void>(), timeoutMs: 2_500 },
-  /** Cancels a forwarded request, because its caller has left the client node. */
-  "client.cancel": {
+  /** Opens, changes, or continues a subscription. Request and reply are the JSON of `subscription-messages.ts`. */
+  "client.subscribe": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: SUBSCRIPTION_REPLY_MS },
+  "client.unsubscribe": {
     from: "node",
     request: z.object({ id: z.int() }),
+    reply: reply<void>(),
+    timeoutMs: CLIENT_ATTEMPT_MS,
+  },
+  /**
+   * Cancels a forwarded request, because its caller has left the client node or, with `hasMoved`, because the node no longer waits for
+   * this server. No request has the id 0, so a call with that id only shows whether the server answers.
+   */
+  "client.cancel": {
+    from: "node",
+    request: z.object({ id: z.int(), hasMoved: z.boolean().optional() }),
     reply: reply<void>(),
     timeoutMs: CLIENT_ATTEMPT_MS,
   },

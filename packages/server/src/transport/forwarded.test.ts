@@ -31,9 +31,9 @@ it("a client node cannot cancel the request of another one with the same ids", a
   const other = new AbortController().signal;
   void requests.answer(encodeForwarded(head, new Uint8Array(0)), { id: "client", ip: "127.0.0.1" } as NodeInfo, own);
   const signal = await started.promise;
-  requests.cancel(1, other);
+  requests.cancel({ id: 1 }, other);
   expect(signal.aborted).toBe(false);
-  requests.cancel(1, own);
+  requests.cancel({ id: 1 }, own);
   expect(signal.aborted).toBe(true);
   finished.resolve();
 });

@@ -8,6 +8,7 @@ import {
   isOperationName,
   ROUTES,
 } from "@dister/types/internal";
+import { RequestIdSchema } from "@dister/types/internal/api";
 import { asBuffer } from "@dister/types/internal/platform";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import * as z from "zod";
@@ -16,11 +17,12 @@ import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeInSlices, isSmall, MESSAGE_BYTES_MAX } from "../dispatch/json-chunks.ts";
 import { countValues } from "../dispatch/json-text.ts";
-import { CALLER_GONE, type Reply } from "../dispatch/request.ts";
+import { CALLER_GONE, CALLER_MOVED, type Reply } from "../dispatch/request.ts";
 import type { Metrics } from "../metrics/metrics.ts";
 import { consulRoute } from "../metrics/request-times.ts";
 import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
 import { NODE_JSON, parseNodeJson } from "../peers/node-json.ts";
+import type { PeerRequest } from "../peers/peer-calls.ts";
 
 const ForwardedSchema = z.object({
   /** Identifies this attempt among those of its client node, so that it can be canceled. */
@@ -39,6 +41,9 @@ const ForwardedSchema = z.object({
 /** A request that a client node forwards to a server, without its body. */
 export type Forwarded = z.output<typeof ForwardedSchema>;
 
+/** The most attempts with an unknown outcome that a further attempt of a Consul write can name. */
+export const EARLIER_ATTEMPTS_MAX = 8;
+
 /** A request of the Consul API that a client node relays, without its body. */
 const RelayedSchema = z.object({
   id: z.int(),
@@ -48,6 +53,8 @@ const RelayedSchema = z.object({
   agent: AgentSchema,
   /** If true, a server without a leader refuses the request at once, so that the client node can try another server. */
   needsLeader: z.boolean(),
+  /** For a write; see `RelayedAttempt`. */
+  attempt: z.object({ id: RequestIdSchema, earlier: z.array(RequestIdSchema).max(EARLIER_ATTEMPTS_MAX) }).optional(),
 });
 export type Relayed = z.output<typeof RelayedSchema>;
 
@@ -145,7 +152,7 @@ export class ForwardedRequests {
     client.open.set(head.id, gone);
     closed.addEventListener("abort", abort);
     try {
-      // After the loss of a server, its client nodes open all their watches here. Raft and the heartbeats must not wait for those.
+      // After the loss of a server, its client nodes repeat all their waiting requests here. Raft and the heartbeats must not wait for those.
       if (scheduler.isBusy) await scheduler.next(client);
       return await ("operation" in head ? this.#dispatch(head, received) : this.#passToAdapter(head, received));
     } finally {
@@ -200,7 +207,7 @@ export class ForwardedRequests {
       method,
       url,
       headers: {},
-      caller,
+      caller: { ...caller, attempt: { ids: head.attempt, hasMoved: () => gone.signal.reason === CALLER_MOVED } },
       signal: gone.signal,
       node: agents.identify(agent, from),
       joinAgent: () => agents.join(agent, from),
@@ -252,9 +259,10 @@ export class ForwardedRequests {
     return encodeForwarded(head, Buffer.from(parts.join("")));
   }
 
-  /** Ends a request whose caller has left its client node. */
-  cancel(id: number, closed: AbortSignal): void {
-    this.#clients.get(closed)?.open.get(id)?.abort(CALLER_GONE);
+  /** Handles `client.cancel`. */
+  cancel({ id, hasMoved }: PeerRequest<"client.cancel">, closed: AbortSignal): void {
+    const gone = this.#clients.get(closed)?.open.get(id);
+    gone?.abort(hasMoved ? CALLER_MOVED : CALLER_GONE);
   }
 
   async #encode(reply: Reply, account: CallAccount): Promise<Uint8Array> {

@@ -236,7 +236,16 @@ const ClientStatusSchema = z.object({
     leader: id.nullable(),
     ageMs: ms.nullable(),
     servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
-    cache: z.object({ watches: count, keys: count, bytes: count, bytesMax: count }),
+    cache: z.object({
+      watches: count.describe("The names that the cache follows, counted for each token."),
+      keys: count,
+      bytes: count,
+      bytesMax: count,
+    }),
+    hasAllNames: z
+      .boolean()
+      .optional()
+      .describe("DNS follows all services and machines, and so answers even a new name during an outage."),
   }),
 });
 /** Status of a client node. */

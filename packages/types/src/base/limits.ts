@@ -451,14 +451,14 @@ export const LIMITS = Object.freeze({
   // Table: The cache of a client node
 
   /**
-   * Number of watches in the cache of a client node. Each keeps one call open at a server; a watch of services keeps two. Beyond
-   * the limit, the least recently used one of the token with the most is closed. A token's watches of names that do not exist count
-   * as those of another token. Metric: `dister_client_cache_watches`.
+   * Number of names that the cache of a client node follows: keys, services, and nodes, counted for each token that reads them.
+   * Beyond the limit, the token with the most loses its least recently read name, whose next read then needs a server. Names that do
+   * not exist displace only each other. Metric: `dister_client_cache_watches`.
    */
-  cacheWatchesMax: 1_000,
+  cacheWatchesMax: 5_000,
   /**
-   * Time without a read after which a client node closes a watch of its cache, while it has a server. For a key or service that
-   * does not exist, the time is one minute. For one service, it is `cacheStaleMsMax`.
+   * Time without a read after which a client node stops following a key or the list of all services, while it has a server. For a
+   * name that does not exist, the time is one minute. For one service, it is `cacheStaleMsMax`.
    */
   cacheIdleMs: 600_000,
   /**
@@ -476,8 +476,8 @@ export const LIMITS = Object.freeze({
    */
   clientNodesMax: 10_000,
   /**
-   * Number of machines up to which a cluster is *small*. Beyond the limit, the DNS server of a client node follows only the names that
-   * it was asked for, and a client node connects to one server, and makes its routine calls less often.
+   * Number of machines up to which DNS on a client node follows all services, and so answers even a new name during an outage. Beyond
+   * the limit, it follows the names that it was asked for.
    */
   smallClusterMachinesMax: 50,
   /**

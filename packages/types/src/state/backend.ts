@@ -22,6 +22,16 @@ export interface Caller {
    * - `peer`: forwarded by a client node, which has verified the original channel.
    */
   readonly channel: "loopback" | "proxy" | "tls" | "plain" | "peer";
+  /** Present in a request that a client node has relayed. */
+  readonly attempt?: RelayedAttempt | undefined;
+}
+
+/** One attempt of a client node to have a request of an adapter executed. */
+export interface RelayedAttempt {
+  /** For a write: the request id of this attempt, and those of the earlier attempts whose outcomes are unknown. */
+  readonly ids: { readonly id: string; readonly earlier: readonly string[] } | undefined;
+  /** True once the client node has said that it no longer waits for this attempt. */
+  hasMoved(): boolean;
 }
 
 /** The account that a request is charged to: the name of its token, `anonymous`, or undefined in a cluster without tokens. */
@@ -75,6 +85,13 @@ export interface BackendCall {
    * `DISTER_ERR_UNKNOWN_OUTCOME`, the command had no effect.
    */
   write(command: Command): Promise<CommandOutcome>;
+  /**
+   * Makes sure that no earlier attempt of this request will write anymore. Call it before the request has any effect.
+   * @returns the outcome of the last write that such an attempt has made with success. No promise if there was no such attempt.
+   */
+  endEarlierAttempts(): Promise<CommandOutcome | undefined> | undefined;
+  /** Reports the status of `ttl` checks, unless a later attempt has replaced this one. */
+  report(reports: readonly ServiceReport[]): Promise<void>;
   /** Records the outcome of the request in the audit trail. */
   end(outcome: "ok" | ErrorCode): void;
 }
@@ -118,6 +135,4 @@ export interface Backend {
    * `waitMs`.
    */
   waitForCallers(removed: { logId: LogId; instances: readonly InstanceName[] }, waitMs: number): Promise<void>;
-  /** Reports the status of `ttl` checks. */
-  report(reports: readonly ServiceReport[]): Promise<void>;
 }

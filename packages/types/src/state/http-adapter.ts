@@ -97,8 +97,10 @@ export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | 
   readonly body: Uint8Array;
   /** Milliseconds for which the server may delay its reply on purpose, as in a long poll. */
   readonly waitMs: number;
-  /** Returns the URL for a retry, given the time since the first attempt. Absent if the request must not be executed twice. */
+  /** Returns the URL for a retry, given the time since the first attempt. Absent if a second execution could have another result. */
   readonly repeatUrl?: ((elapsedMs: number) => string) | undefined;
+  /** True if the request writes to the log. Each attempt then gets a request id, with which even such a request can be repeated. */
+  readonly isCommand?: boolean | undefined;
   /** What the request may change. After the reply, the client node's local reads of that data include the change. */
   readonly changes: readonly ("keys" | "services")[];
 }

@@ -4,7 +4,11 @@ import { decodeFailure, encodeCall } from "../codec/call-codec.ts";
 import { CORRELATION_MAX, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
 
+/** A call that has run for this many milliseconds was held, as a heartbeat is. Its caller may have lost its power meanwhile. */
+export const HELD_MS = 100;
+
 interface OpenCall {
+  readonly startMs: number;
   readonly timer: Timer;
   resolve(body: Buffer): void;
   reject(error: DisterError): void;
@@ -16,6 +20,7 @@ export class Calls {
   readonly #clock: Clock;
   readonly #open = new Map<number, OpenCall>();
   #last = 0;
+  #owesSign = false;
 
   constructor(peer: NodeId, clock: Clock) {
     this.#peer = peer;
@@ -25,6 +30,13 @@ export class Calls {
   /** The number of calls that wait for their replies. */
   get openCount(): number {
     return this.#open.size;
+  }
+
+  /** True once after a held call was answered and no call has followed. The peer then waits for a sign of life. */
+  takeOwedSign(): boolean {
+    const owesSign = this.#owesSign;
+    this.#owesSign = false;
+    return owesSign;
   }
 
   /** Sends a call over an open connection; rejects like `PeerRpc.call`. */
@@ -44,13 +56,15 @@ export class Calls {
         const what = `call ${call.method} to peer ${this.#peer}`;
         reject(new DisterError("DISTER_ERR_TIMEOUT", { what, timeoutMs: time.timeoutMs }));
       });
-      this.#open.set(correlation, { timer, resolve, reject });
+      this.#open.set(correlation, { startMs: this.#clock.nowMs(), timer, resolve, reject });
+      this.#owesSign = false;
     });
   }
 
   /** Completes a call with its reply. Replies without an open call are dropped. */
   settle(frame: Frame): void {
     const call = this.#open.get(frame.correlation);
+    this.#owesSign ||= call === undefined || this.#clock.nowMs() - call.startMs >= HELD_MS;
     if (call === undefined) return;
     // Decode first. A malformed failure closes the connection, which rejects only the calls that are still open.
     const failure = frame.kind === FRAME_KIND.answer ? undefined : decodeFailure(frame.body);

@@ -50,6 +50,8 @@ export interface PeerLinkOptions {
    * keep-alive of TCP. A server thus does no work for its idle connections.
    */
   readonly awaitsReply?: () => boolean;
+  /** Tells whether the peer waits for a frame, without which it would close the connection. The link then pings. */
+  readonly owesSign?: () => boolean;
   /** With it, each attempt to connect waits for its turn. */
   readonly turns?: DialTurns;
 }
@@ -215,8 +217,9 @@ export class PeerLink {
 
   #watch(): void {
     this.#timer?.cancel();
-    const { side, awaitsReply, unansweredMax } = this.#options;
+    const { side, awaitsReply, owesSign, unansweredMax } = this.#options;
     this.#timer = side.clock.setTimer(untilTick(side.clock, PING_MS), () => {
+      if (owesSign?.()) this.ping();
       const isIdle = this.#unanswered === 0 && awaitsReply?.() === false;
       if (isIdle) return this.#watch();
       if (this.#unanswered++ >= unansweredMax) return this.#connection?.close("no reply to pings");

@@ -64,7 +64,12 @@ export class Peer {
       target: { host: address.host, expected: id, port: address.ports.repl, purpose: "repl" },
       side,
       ...(isClient
-        ? { unansweredMax: RAFT_UNANSWERED_MAX, awaitsReply: () => this.calls.openCount > 0, turns: side.turns }
+        ? {
+            unansweredMax: RAFT_UNANSWERED_MAX,
+            awaitsReply: () => this.calls.openCount > 0,
+            owesSign: () => this.calls.takeOwedSign(),
+            turns: side.turns,
+          }
         : { unansweredMax: REPL_UNANSWERED_MAX, pingBytes: REPL_PING_BYTES }),
       events: {
         up: (handshake) => {

@@ -1,8 +1,7 @@
 import type { Clock, Timer } from "@dister/types";
+import { HELD_MS } from "../connection/calls.ts";
 import type { Connection } from "../connection/connection.ts";
 
-/** A call that has run for this many milliseconds was held, as a heartbeat is. Its caller may have lost its power meanwhile. */
-const HELD_MS = 100;
 /** The silence after which a connection is closed, in milliseconds. The keep-alive of TCP takes as long. */
 export const SILENT_MS = 15_000;
 
@@ -11,8 +10,8 @@ export const SILENT_MS = 15_000;
  *
  * The keep-alive of TCP ends an idle connection to such a machine. But it does not run while an answer is unacknowledged, and the kernel
  * repeats that answer for a quarter of an hour. So after the answer to a held call, a client node must send something. One that runs
- * sends its next heartbeat, or pings while it has open calls. If it has moved to another server, it loses this connection once. A
- * connection without held calls is never closed here, so a client node can keep one in reserve.
+ * sends its next heartbeat, or else one ping. A connection without held calls is never closed here, so a client node can keep one in
+ * reserve.
  */
 export class SilentClients {
   readonly #clock: Clock;

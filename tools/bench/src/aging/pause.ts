@@ -1,4 +1,4 @@
-// What one pause does to a client node with a full cache on a slow machine. Signals let the node run for only a part of the time.
+// What one pause does to a client node with a thousand cached services on a slow machine. Signals let the node run for only a part of the time.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -21,7 +21,7 @@ const PAUSE_MS = 3_000;
 await using cluster = await startDister([values.disterd]);
 const { child, ports } = cluster.nodes[SERVER_COUNT]!;
 await using client = connect({ urls: `http://127.0.0.1:${ports.api}` });
-const names = Array.from({ length: LIMITS.cacheWatchesMax }, (_, at) => `s${at}`);
+const names = Array.from({ length: LIMITS.servicesPerWriteMax }, (_, at) => `s${at}`);
 await client.services.register(
   names.map((name) => ({ name, instances: [{ host: "127.0.0.1", port: 80, checks: [] }] })),
 );

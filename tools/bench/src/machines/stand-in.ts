@@ -41,7 +41,7 @@ export async function startStandIn(plan: MachinePlan): Promise<LocalNode> {
 
 /** Listens to the data from which DNS answers. Polling would take the CPU time that the change needs. */
 async function expectIn(backend: ReturnType<ClientNode["catalog"]>, change: Change, arrived: () => void) {
-  const { state } = await backend.catalogOf({ name: change.service });
+  const { state } = await backend.catalogOf({ type: "service", name: change.service });
   const done = (): void => {
     for (const stop of stops) stop();
     arrived();

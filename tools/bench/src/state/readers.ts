@@ -26,7 +26,14 @@ const CALL = {
   signal: SIGNAL,
   waitMs: 0,
 };
-const ACCESS = { identify: () => undefined, require: () => undefined, names: () => [], prefixes: () => [""], end() {} };
+const ACCESS = {
+  endEarlierAttempts() {},
+  identify: () => undefined,
+  require: () => undefined,
+  names: () => [],
+  prefixes: () => [""],
+  end() {},
+};
 
 type Handler = (input: object, call: typeof CALL) => Promise<{ items?: Iterable<unknown> }>;
 

@@ -8,6 +8,7 @@ import { LIMITS } from "@dister/types";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { createNode, type RunningNode } from "../../../../apps/daemon/src/index.ts";
 import type { MemberNode } from "../../../../packages/server/src/index.ts";
+import { SUBSCRIPTION_WAIT_MS } from "../../../../packages/server/src/peers/subscription-messages.ts";
 import { plantFleet } from "../../../../packages/server/test/planted-fleet.ts";
 import { TcpPeers } from "../../../../packages/wire/src/index.ts";
 
@@ -66,6 +67,8 @@ it("DNS follows the names that it was asked for, holds up their drains, and answ
   await until(() => client.node.notReady === undefined, "a server");
   for (const [name, address] of Object.entries(asked)) await expect.poll(() => ask(name)).toBe(address);
   await expect.poll(() => ask("missing.service")).toBe("ENOTFOUND");
+  await (server.node as MemberNode).write({ type: "machineSet", name: "a.test", address: "127.0.0.8", meta: {} });
+  await expect.poll(() => ask("test.node")).toBe("ENODATA");
   await expect.poll(() => Promise.all(["web", "Mixed", "db"].map(subscribersOf))).toEqual([1, 1, 0]);
 
   const drain = (mode: string) =>
@@ -81,7 +84,7 @@ it("DNS follows the names that it was asked for, holds up their drains, and answ
   expect(await ask("db.service")).toBe("ESERVFAIL");
 });
 
-it("the cache of a client node ends with its token, although its long polls would last for minutes", {
+it("the cache of a client node ends with its token, although its subscription would wait for minutes", {
   tags: "slow",
 }, async () => {
   const server = await largeCluster();
@@ -93,8 +96,7 @@ it("the cache of a client node ends with its token, although its long polls woul
   const { secret } = await call<{ secret: string }>(server, "POST /tokens", token);
   const read = () => call<{ code?: string }>(client, "GET /services/web", undefined, secret);
   await until(async () => (await read()).code === "DISTER_ERR_TOKEN", "the refusal");
-  // A long poll lasts at least 150 s.
-  expect(performance.now() - startMs).toBeLessThan(120_000);
+  expect(performance.now() - startMs).toBeLessThan(SUBSCRIPTION_WAIT_MS);
 });
 
 it("a new machine is refused when the fleet fills a server, and a known machine can return", async () => {

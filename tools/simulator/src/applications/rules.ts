@@ -72,6 +72,8 @@ export const MACHINE_RULES = [
   "drained-machines",
   "operator-modes",
   "failover",
+  "second-way",
+  "true-drains",
 ] as const;
 
 /** The rules of the workload `health`. */

@@ -1,8 +1,9 @@
+import { ConsulApi } from "@dister/consul";
 import { IdentityFile, MemberNode, type MemberNodeOptions, Self } from "@dister/server";
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types";
+import { type ClusterId, type Member, type Membership, NO_LOGGER, type PeerRpc, type Scheduler } from "@dister/types";
 import { applicationRules } from "../../../../apps/daemon/src/deploys/application-rules.ts";
 import { openReplica } from "../restores/replica.ts";
 import { WITHOUT_PROGRAMS } from "../simulation/probe-results.ts";
@@ -39,6 +40,25 @@ export function schedulerOf({ defer }: Host, rng: Random): Scheduler {
       return rng.chance(0.02);
     },
     next: () => new Promise<void>(defer),
+  };
+}
+
+/** Takes and answers the calls of client nodes only while a process runs. */
+function whileRunning(peer: MemoryPeer, host: Host): PeerRpc {
+  const running = (): Promise<void> => new Promise((resolve) => host.run(resolve));
+  const serve: PeerRpc["serve"] = (method, handler) => {
+    if (!/^(?:client|agent)\./.test(method)) return peer.serve(method, handler);
+    peer.serve(method, (...args) =>
+      running()
+        .then(() => handler(...args))
+        .finally(running),
+    );
+  };
+  return {
+    serve,
+    ports: () => peer.ports(),
+    hello: (address) => peer.hello(address),
+    call: (...args) => peer.call(...args),
   };
 }
 
@@ -94,7 +114,7 @@ export class Server {
       defer,
       log: this.#log,
       transport: peer,
-      rpc: peer,
+      rpc: whileRunning(peer, host),
       network: NO_NETWORK,
       applicationRules,
       logger: NO_LOGGER,
@@ -106,6 +126,9 @@ export class Server {
       api: { host: address.host, port: 0, hosts: [], origins: [] },
       onFatal: fail,
     });
+    let consul: ConsulApi | undefined;
+    node.agents.adapter = async () =>
+      (consul ??= new ConsulApi({ backend: node.backend, clock, rng, logger: NO_LOGGER }));
     this.running = { node, host, peer };
     this.hasPower = true;
     this.#killed = Promise.withResolvers();

@@ -6,7 +6,7 @@ export async function callConsul(
   { running }: AgentMachine,
   method: string,
   path: string,
-  body: object = {},
+  body: unknown = {},
 ): Promise<string> {
   const reply = await new ConsulRelay(running!.node.relay).handle({
     method,

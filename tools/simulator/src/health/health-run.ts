@@ -1,6 +1,4 @@
 import type { Balancer, Client } from "@dister/client";
-import { ConsulApi } from "@dister/consul";
-import { NO_LOGGER } from "@dister/types";
 import type { Check } from "@dister/types/internal";
 import type { Server } from "../applications/server.ts";
 import type { World } from "../applications/world.ts";
@@ -219,9 +217,6 @@ export class HealthRun {
     };
     server.checks = { observers: this.#site.observerCount, probe };
     await server.start();
-    const { node, host } = server.running!;
-    const consul = new ConsulApi({ backend: node.backend, clock: host.clock, rng: this.#random, logger: NO_LOGGER });
-    node.agents.adapter = async () => consul;
   }
 
   #addSome<T>(set: Set<T>, all: readonly T[]): void {

@@ -91,7 +91,7 @@ export class AgentMachine {
       identity,
       self,
       transport: peer,
-      rpc: inProcess(peer, host),
+      rpc: inFleet(inProcess(peer, host), rng.pick([0, 0, 60, 1_000])),
       network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
       createApi: (api) => (this.transport = new Transport(api, host, DEFAULT_PORTS.api)),
       peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
@@ -103,8 +103,6 @@ export class AgentMachine {
       },
       checks: { probe: async (check) => this.probe(check) },
       cacheBytes: 1_000_000,
-      // Half of the nodes work as they do in a large cluster.
-      ...(rng.next() < 0.5 && { smallMachinesMax: 0 }),
     });
     const dns = new DnsServer({ ...parts, backend: node.catalog(undefined) }, { port: 0 });
     this.running = { node, host, peer, dns };
@@ -173,6 +171,17 @@ export class AgentMachine {
       simulation.fail(error as Error),
     );
   }
+}
+
+/** Makes the heartbeats say that the fleet has further machines, so that the node paces itself as it would among them. */
+function inFleet(rpc: PeerRpc, furtherCount: number): PeerRpc {
+  const call: PeerRpc["call"] = async (to, method, ...rest) => {
+    const bytes = await rpc.call(to, method, ...rest);
+    if (method !== "client.heartbeat") return bytes;
+    const reply = JSON.parse(Buffer.from(bytes).toString()) as { machineCount: number };
+    return Buffer.from(JSON.stringify({ ...reply, machineCount: reply.machineCount + furtherCount }));
+  };
+  return { ...rpc, call };
 }
 
 /** Delivers the replies of calls only while a process runs. */

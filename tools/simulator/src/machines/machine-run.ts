@@ -6,6 +6,7 @@ import { RESULTS } from "../simulation/probe-results.ts";
 import type { Random } from "../simulation/random.ts";
 import { AgentMachine } from "./agent-machine.ts";
 import { failOver } from "./failover.ts";
+import { drainBeforeOutage, pauseFollower } from "./lost-servers.ts";
 import { KINDS, type Planned, runCaller, runInstance } from "./programs.ts";
 
 const STORIES = 3;
@@ -65,6 +66,9 @@ export class MachineRun {
       "drained reboots": (machine: AgentMachine) => this.#drainAndReboot(machine),
       "reboots in maintenance": (machine: AgentMachine) => this.#maintainAndReboot(machine),
       failovers: (machine: AgentMachine) => failOver(this.#world, machine),
+      "paused followers": (machine: AgentMachine) => pauseFollower(this.#world, machine),
+      "drains before an outage": (machine: AgentMachine) =>
+        drainBeforeOutage(this.#world, machine, this.#machines.at(-1)!),
       "power losses": (machine: AgentMachine) => this.#losePower(machine),
     };
     const probe = async ({ host, port }: Check) =>

@@ -61,7 +61,7 @@ export async function runCaller(
 }
 
 /** Undefined if the agent does not answer, or fails. */
-async function resolve({ running }: AgentMachine, service: string): Promise<string[] | undefined> {
+export async function resolve({ running }: AgentMachine, service: string): Promise<string[] | undefined> {
   if (running === undefined || running.host.isPaused) return undefined;
   const query = packet.encode({ type: "query", questions: [{ type: "A", name: `${service}.service.consul` }] });
   const { rcode, answers = [] } = packet.decode((await running.dns.answer(query, "udp"))!) as packet.Packet & {

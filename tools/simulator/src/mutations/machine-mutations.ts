@@ -107,6 +107,38 @@ const BUGS: readonly PlantedBug[] = [
     find: "if (this.#balancer.size > 0) return this.#balancer;",
     replace: "",
   },
+  {
+    name: "silent-server-is-kept",
+    bug: "a client node waits for a paused server until its calls time out",
+    rule: "second-way",
+    file: "server/src/client-node/server-silence.ts",
+    find: "if (canMove) movable.add(move);",
+    replace: "",
+  },
+  {
+    name: "earlier-attempt-is-ignored",
+    bug: "a write of the Consul API is repeated without ending its earlier attempt",
+    rule: "second-way",
+    file: "server/src/dispatch/relayed-writes.ts",
+    find: "if (earlier.length === 0) return undefined;",
+    replace: "return undefined;",
+  },
+  {
+    name: "drain-ignores-subscriptions",
+    bug: "a drain does not wait for the subscriptions of client nodes",
+    rule: "true-drains",
+    file: "server/src/features/subscriptions/subscriptions.ts",
+    find: "if (one.openCount > 0 || nowMs < one.expiresAtMs) yield one;",
+    replace: "",
+  },
+  {
+    name: "move-forgets-changes",
+    bug: "a subscription that moves to another server misses the changes in between",
+    rule: "true-drains",
+    file: "server/src/features/subscriptions/served-subscription.ts",
+    find: "addChangedSince(logId, all, state, this.#unsent);",
+    replace: "",
+  },
 ];
 
 export const MACHINE_MUTATIONS: readonly Mutation[] = workloadMutations("machines", BUGS);

@@ -40,11 +40,11 @@ export interface DiscoveryParts {
     members(): readonly Member[];
     isLeader(): boolean;
   };
-  /** Present on a client node, which searches less often in a large cluster, and the longer it has had no server. */
+  /** Present on a client node, which searches less often in a larger fleet, and the longer it has had no server. */
   readonly pace?: {
     readonly searchMs: () => number;
-    /** False while the node needs no hellos, because it has a server in a large cluster. */
-    readonly isSearching: () => boolean;
+    /** True while the node dials no further server. */
+    readonly isResting: () => boolean;
     readonly routineMs: (smallMs: number) => number;
   };
   /** Further addresses that need a hello, such as the nodes of another cluster. */
@@ -164,8 +164,8 @@ export class Discovery {
     return info;
   }
 
-  /** Refreshes the information about the known nodes and gets their peers. @param onlyUp - leaves out those without a connection. */
-  async refresh(onlyUp = false): Promise<void> {
+  /** Refreshes the information about the known nodes and gets their peers. @param isAsked - selects the nodes; default: all. */
+  async refresh(isAsked: (id: NodeId) => boolean = () => true): Promise<void> {
     const { directory } = this.#parts;
     const refresh = async ({ info, address }: KnownPeer): Promise<void> => {
       for (const other of await this.#peersOf(info.id)) {
@@ -173,7 +173,7 @@ export class Discovery {
         else directory.observeIndirectly(other);
       }
     };
-    const asked = directory.all().filter(({ info }) => !onlyUp || directory.isUp(info.id));
+    const asked = directory.all().filter(({ info }) => isAsked(info.id));
     await Promise.allSettled(asked.map(refresh));
   }
 
@@ -219,8 +219,9 @@ export class Discovery {
   #sendHellos(): void {
     this.#names.refresh((address) => this.#hasCluster() && this.#hellos.isSettled(address));
     this.#hellos.setAddresses(this.#wanted());
-    if (this.#parts.pace?.isSearching() ?? true) this.#hellos.run();
-    else this.#hellos.postpone();
+    const { pace } = this.#parts;
+    if (pace !== undefined) this.#hellos.postpone(pace.isResting());
+    this.#hellos.run();
   }
 
   #wanted(): HelloAddress[] {

@@ -89,10 +89,15 @@ export class HelloRound {
     return this.isSettled(address) || this.#targets.get(addressKey(address))?.node?.role === ROLE.client;
   }
 
-  /** Puts off the hellos to known nodes. When such a node is needed, it is dialed anyway, and a hello would be a second handshake. */
-  postpone(): void {
-    const nextMs = this.#clock.nowMs() + this.#routineMs(HELLO_MS_MAX);
-    for (const target of this.#targets.values()) if (target.node !== null) target.nextMs = nextMs;
+  /**
+   * Puts off the hellos to connected nodes. When such a node is lost, it is dialed anyway, and a hello would be a second handshake.
+   * @param isResting - puts off those to all known nodes.
+   */
+  postpone(isResting: boolean): void {
+    const nextMs = this.#clock.nowMs() + this.#routineMs(HELLO_MS_MAX) - HELLO_MS_MAX;
+    for (const target of this.#targets.values()) {
+      if (target.node !== null && (isResting || this.#isUp(target.node.id))) target.nextMs = nextMs;
+    }
   }
 
   /** Sends the hellos that are due. */

@@ -27,7 +27,12 @@ import type { Reads } from "../../gateway/reads.ts";
 import type { LeaderCaller } from "../../gateway/retry.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
 import type { AgentAnswer, AgentChecks, AgentCredentials, AgentInstances } from "../../peers/agent-messages.ts";
-import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, untilHeartbeat } from "../../peers/client-messages.ts";
+import {
+  HEARTBEAT_SILENT_MS_MAX,
+  HEARTBEATS_PER_LEASE,
+  heartbeatPeriodMs,
+  untilHeartbeat,
+} from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { assertRoomForMachine } from "../client-nodes/client-limit.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
@@ -35,9 +40,6 @@ import { HeardAgents } from "./heard-agents.ts";
 
 /** Maximum number of checks in one reply. This many checks fit into a frame even at their largest size. */
 const PART_CHECKS = 100;
-
-/** How many heartbeats an agent sends at least per TTL of its lease. Two in a row can be lost without ending the lease. */
-const HEARTBEATS_PER_LEASE = 4;
 
 /** The node that calls. */
 type From = Pick<NodeInfo, "id" | "ip" | "role">;
@@ -134,7 +136,7 @@ export class AgentServer {
     const id = this.#matched.get(request)?.machine.agent ?? agentIdOf(request);
     const isAccepted = this.#isAccepted(request, from);
     if (isAccepted) this.#heard.add(id);
-    const periodMs = Math.min(HEARTBEAT_MS, request.leaseMs / HEARTBEATS_PER_LEASE);
+    const periodMs = heartbeatPeriodMs(request.leaseMs);
     if (waits) await this.#nextChange(id, untilHeartbeat(clock.nowMs(), id, periodMs));
     const wantsVotes = this.#heard.takeWanted(id);
     if (!isAccepted) return { checksVersion: null, wantsVotes };

@@ -1,6 +1,7 @@
 import type { LogId } from "@dister/types";
 import type { ServiceReport } from "@dister/types/internal";
 import type { Handlers } from "../../dispatch/call.ts";
+import { CALLER_MOVED } from "../../dispatch/request.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 
@@ -16,6 +17,8 @@ export function healthHandlers(parts: ReportParts): Handlers<"check"> {
       return atAnyLeader(parts, "health.checks", { name });
     },
     "check.report": async ({ query, body }, call) => {
+      // A server that was paused must not replace a later report.
+      if (call.request.caller.channel === "peer" && call.signal.reason === CALLER_MOVED) throw CALLER_MOVED;
       call.logId = await sendReports(
         parts,
         query.id.map((id) => ({ name: query.name, id, ...body })),

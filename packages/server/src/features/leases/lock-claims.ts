@@ -3,6 +3,7 @@ import { NEW_LEASE } from "@dister/types/internal";
 import type { LockRequest } from "@dister/types/internal/schemas";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
+import { CALLER_MOVED } from "../../dispatch/request.ts";
 import { callersIdOf } from "../../dispatch/request-id.ts";
 import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
@@ -64,8 +65,9 @@ export class LockClaims {
     if (ttlMs !== undefined && written?.changed === 1) throw this.#refusal({ name });
     const lease = request.lease ?? written!.logId;
     const token = await this.#wait({ name, lease, ttlMs }, deadlineMs, call).catch(async (error: unknown) => {
-      // A caller that has disconnected keeps its claim if it has its own lease or request id. It can continue at another node.
-      const isAbandoned = ttlMs !== undefined && callersIdOf(call.request) === undefined;
+      // A caller that has disconnected keeps its claim if it has its own lease or request id, or its client node has moved. It can continue at another node.
+      const isAbandoned =
+        ttlMs !== undefined && callersIdOf(call.request) === undefined && call.signal.reason !== CALLER_MOVED;
       const isOver = call.signal.aborted ? isAbandoned : isDisterError(error, "DISTER_ERR_LOCK_HELD") && !isKept;
       const granted = isOver ? await this.#giveUp(name, lease) : undefined;
       if (granted === undefined) throw error;

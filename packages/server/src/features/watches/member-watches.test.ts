@@ -313,18 +313,3 @@ test("the watch of a name gets the services with that name in any case, and no o
   const changes = await waiting;
   expect(changes.compacted || servicesIn(changes.events)).toEqual(["web"]);
 });
-
-test.each(["service", "named"] as const)(
-  "a client node resumes its watch of a quiet %s from beyond the history, and never skips a change",
-  async (type) => {
-    const { apply, write, state, watches } = await open();
-    const query = { target: { type, name: "web" }, previous: false, records: true };
-    await apply(registration("db"));
-    const before = state.appliedLogId();
-    await apply(registration("web"));
-    const after = state.appliedLogId();
-    for (let round = 0; round < 3; round++) await write(busyKeys(LIMITS.changesRetainedMax));
-    expect(await watches.changes(query, after, 0)).toMatchObject({ events: [], logId: state.appliedLogId() });
-    expect(await watches.changes(query, before, 0)).toMatchObject({ compacted: true });
-  },
-);

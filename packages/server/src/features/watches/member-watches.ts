@@ -1,4 +1,3 @@
-import { compareText } from "@dister/model/collections";
 import { contentChars, valueBytes, WaitingWatches, type WaitTarget, type Watches } from "@dister/model/watches";
 import { type ChangeEvent, type Clock, type LogId, logIdIndex, type Scheduler, type StateReader } from "@dister/types";
 import type { WatchChanges, WatchEvent, WatchQuery, WatchState, WatchTarget } from "@dister/types/internal";
@@ -6,10 +5,10 @@ import type { WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
+import { withPrefix } from "../../dispatch/page.ts";
 import { WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { readPage } from "./key-page.ts";
-import { LastChanges } from "./last-changes.ts";
 import {
   isInGap,
   isWatched,
@@ -56,7 +55,6 @@ const OLDEST_SHARE = 0.01;
 export class MemberWatches {
   readonly #parts: MemberWatchesParts;
   readonly #waiting: WaitingWatches;
-  readonly #lastChanges: LastChanges;
   readonly #built = new WeakValues<readonly WatchEvent[]>();
   #wokenCount = 0;
   #group: Promise<void> | undefined;
@@ -64,7 +62,6 @@ export class MemberWatches {
   constructor(parts: MemberWatchesParts) {
     this.#parts = parts;
     this.#waiting = new WaitingWatches(parts.clock, () => parts.state.appliedLogId());
-    this.#lastChanges = new LastChanges(parts.state);
     parts.state.onChange((event) => this.#waiting.changed(event));
     parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
   }
@@ -171,8 +168,8 @@ export class MemberWatches {
     const machines = query.records && after === "" ? state.machines() : [];
     const events = machines.map((machine) => watchEventOf({ type: "machine", logId, machine, previous: null }));
     let instances = 0;
-    for (const service of state.services()) {
-      if (compareText(service.name, after) <= 0) continue;
+    for (const service of state.servicesFrom(after)) {
+      if (service.name === after) continue;
       if (instances >= PAGE_INSTANCES) return { events, logId, next: after };
       events.push(...serviceEvents(service, logId, query));
       instances += service.instances.length || 1;
@@ -185,7 +182,11 @@ export class MemberWatches {
   #locks(prefix: string, after: string): StatePart {
     const { state } = this.#parts;
     const logId = state.appliedLogId();
-    const rest = state.locks().filter(({ name }) => name.startsWith(prefix) && compareText(name, after) > 0);
+    const locks = withPrefix((name) => state.locksFrom(name), { prefix, after });
+    const rest = locks
+      .filter(({ name }) => name !== after)
+      .take(PAGE_KEYS + 1)
+      .toArray();
     const part = rest.slice(0, PAGE_KEYS);
     return {
       events: part.map((lock) => watchEventOf({ type: "lock", logId, name: lock.name, lock })),
@@ -238,8 +239,6 @@ export class MemberWatches {
   #since(query: WatchQuery, from: LogId): Found | undefined {
     const { state } = this.#parts;
     const changes: WatchedEvent[] = [];
-    if (query.records && this.#lastChanges.isUnchanged(query.target, from))
-      return { changes, logId: state.appliedLogId() };
     let logId = query.recent ? this.#recentStart(query, from) : from;
     let chars = 0;
     for (;;) {

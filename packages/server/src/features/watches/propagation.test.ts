@@ -45,7 +45,7 @@ class Bench {
     const { clock } = this;
     const accounts = new Accounts(clock);
     const state = { service: () => ({ modifyIndex: 5 }), kv: () => ({ modifyIndex: 5 }), serviceLogId: () => DRAINED };
-    const subscribers = new Subscribers({ state, accounts, clock });
+    const subscribers = new Subscribers({ subscriptions: { of: () => [] }, state, accounts, clock });
     const membership = () => membershipOf(this.members.map(member));
     const applied = async (): Promise<void> => {
       if (clock.nowMs() < this.appliedAtMs) throw new DisterError("DISTER_ERR_NO_LEADER");

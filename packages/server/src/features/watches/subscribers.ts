@@ -34,27 +34,31 @@ interface Acknowledgment {
   readonly busy: string;
 }
 
-interface Subscriber extends Pick<SubscriberView, "name" | "token" | "address"> {
+/** A named watch, or the subscription of a client node. */
+export interface Subscriber extends Pick<SubscriberView, "name" | "token" | "address"> {
   /**
    * Identifies the subscriber, and has the same value at every member. It includes the name of the subscriber's token, so that a
    * caller with another token cannot act for the subscriber.
    */
   readonly key: string;
-  readonly holding: Holding;
-  openCount: number;
-  /** Removes the subscriber after a while. It runs only while the subscriber has no open call. */
-  timer?: Timer;
-  /** The subscriber's watch has been sent all changes up to this log id. */
-  sentLogId: LogId;
-  acknowledged?: Acknowledgment | undefined;
+  readonly openCount: number;
+  /** The subscriber has been sent all changes up to this log id. */
+  readonly sentLogId: LogId;
+  readonly acknowledged?: Acknowledgment | undefined;
   /**
    * When the subscriber's last report of the changes it has received expires, even if its watch stays open. After that, draining
    * an instance no longer waits for this subscriber.
    */
-  expiresAtMs: number;
+  readonly expiresAtMs: number;
   /** Set while an acknowledgment request is waiting. Answers that request with the log id that the subscriber must reach. */
-  wake?: ((logId: LogId) => void) | undefined;
+  readonly wake?: ((logId: LogId) => void) | undefined;
 }
+
+type NamedWatch = { -readonly [Field in keyof Subscriber]: Subscriber[Field] } & {
+  readonly holding: Holding;
+  /** Removes the subscriber after a while. It runs only while the subscriber has no open call. */
+  timer?: Timer;
+};
 
 /** An open watch request of a subscriber. */
 export interface SubscriberCall {
@@ -66,12 +70,13 @@ interface SubscribersParts {
   readonly state: Record<"service" | "kv", (name: string) => { readonly modifyIndex: number } | undefined> & {
     serviceLogId(): LogId;
   };
+  readonly subscriptions: { of(target: ListedTarget): Iterable<Subscriber> };
   readonly accounts: Accounts;
   readonly clock: Clock;
 }
 
 /**
- * The subscribers (named watches, which the API calls subscribers) at one member.
+ * The subscribers at one member: the named watches, which this class keeps, and the subscriptions of client nodes.
  *
  * A subscriber is *connected* while it has an open call. After its last call, it stays listed as *absent* for
  * `LIMITS.subscriberAbsenceMsMax`, so that it can reconnect or move to another member. Drains wait only for subscribers that have a
@@ -80,7 +85,7 @@ interface SubscribersParts {
 export class Subscribers {
   readonly #parts: SubscribersParts;
   /** The subscribers by target, then by key. */
-  readonly #byTarget = new Map<string, Map<string, Subscriber>>();
+  readonly #byTarget = new Map<string, Map<string, NamedWatch>>();
   readonly #allowances: DelayAllowances;
   #isStopped = false;
 
@@ -134,29 +139,20 @@ export class Subscribers {
     const overdue = new Map<Subscriber["token"], string>();
     let acknowledged = 0;
     let omitted = 0;
-    const ofEach = services.flatMap((service) => {
-      const target: WatchTarget = { type: "service", name: service };
-      const needed = Math.min(logId, this.#changedAt(target) ?? logId);
-      return [target, namedTarget(service)].map((one) => ({ service, target: one, needed }));
-    });
-    const last = ofEach.reduce((newest, { needed }) => Math.max(newest, needed), 0);
-    const ofAll = { service: "*", target: serviceTarget("*"), needed: last };
-    for (const { service, target, needed } of [...ofEach, ofAll]) {
-      for (const subscriber of this.#of(target)) {
-        const position = this.#acknowledgment(subscriber);
-        if (position === undefined) continue;
-        const { key, wake } = subscriber;
-        const isBehind = position.logId < needed;
-        if (isBehind) wake?.(needed);
-        if (wake !== undefined && !isBehind && absent.has(key)) moved.push(key);
-        const isOverdue = (isBehind || position.busy.split(",").includes("*")) && this.#isOverdue(subscriber, waitedMs);
-        if (!isBehind && position.busy === "") acknowledged++;
-        else if (isOverdue) overdue.set(subscriber.token, `${describe(subscriber)} (no longer awaited)`);
-        else if (pending.length === LIMITS.subscribersListedMax) omitted++;
-        else {
-          const reason = isBehind ? {} : { requests: { service, busy: position.busy } };
-          pending.push({ name: describe(subscriber), ...reason, ...(wake === undefined && { absent: key }) });
-        }
+    for (const [subscriber, { service, needed }] of this.#needs(services, logId)) {
+      const position = this.#acknowledgment(subscriber);
+      if (position === undefined) continue;
+      const { key, wake } = subscriber;
+      const isBehind = position.logId < needed;
+      if (isBehind) wake?.(needed);
+      if (wake !== undefined && !isBehind && absent.has(key)) moved.push(key);
+      const isOverdue = (isBehind || position.busy.split(",").includes("*")) && this.#isOverdue(subscriber, waitedMs);
+      if (!isBehind && position.busy === "") acknowledged++;
+      else if (isOverdue) overdue.set(subscriber.token, `${describe(subscriber)} (no longer awaited)`);
+      else if (pending.length === LIMITS.subscribersListedMax) omitted++;
+      else {
+        const reason = isBehind ? {} : { requests: { service, busy: position.busy } };
+        pending.push({ name: describe(subscriber), ...reason, ...(wake === undefined && { absent: key }) });
       }
     }
     return { acknowledged, pending, omitted, moved, overdue: [...overdue.values()] };
@@ -165,16 +161,16 @@ export class Subscribers {
   /** Lists the subscribers whose watches cover a key or a service, each with its identifying key. */
   *list(target: ListedTarget): Generator<[key: string, view: Omit<SubscriberView, "node">]> {
     const changedIndex = logIdIndex(this.#changedAt(target) ?? 0);
-    for (const watched of targetsWith(target)) {
-      for (const subscriber of this.#of(watched)) {
-        const { key, name, token, address, openCount, sentLogId, wake } = subscriber;
-        const position = this.#acknowledgment(subscriber);
-        // A subscriber that owes an acknowledgment may be stalled, so count only what it has acknowledged, not what it was sent.
-        const isDue = position !== undefined && wake === undefined;
-        const logId = Math.max(isDue ? 0 : sentLogId, position?.logId ?? 0);
-        const behind = Math.max(0, changedIndex - logIdIndex(logId));
-        yield [key, { name, token, address, connected: openCount > 0, acknowledges: position !== undefined, behind }];
-      }
+    const watches = targetsWith(target).flatMap((watched) => this.#of(watched));
+    for (const subscriber of [...watches, ...this.#parts.subscriptions.of(target)]) {
+      const { key, name, token, address, openCount, sentLogId, wake } = subscriber;
+      const position = this.#acknowledgment(subscriber);
+      // A subscriber that owes an acknowledgment may be stalled, so count only what it has acknowledged, not what it was sent.
+      const isDue = position !== undefined && wake === undefined;
+      const logId = Math.max(isDue ? 0 : sentLogId, position?.logId ?? 0);
+      const behind = Math.max(0, changedIndex - logIdIndex(logId));
+      const acknowledges = position !== undefined && target.type === "service";
+      yield [key, { name, token, address, connected: openCount > 0, acknowledges, behind }];
     }
   }
 
@@ -200,6 +196,26 @@ export class Subscribers {
     return token !== null && waitedMs > LIMITS.subscriberAbsenceMsMax && !this.#allowances.use(token);
   }
 
+  /** Returns the subscribers of some services, each with the log id that it must reach to have their changes up to `logId`. */
+  #needs(services: readonly string[], logId: LogId): Map<Subscriber, { service: string; needed: LogId }> {
+    const needs = new Map<Subscriber, { service: string; needed: LogId }>();
+    let last = 0;
+    for (const service of services) {
+      const target = { type: "service", name: service } as const;
+      const need = { service, needed: Math.min(logId, this.#changedAt(target) ?? logId) };
+      last = Math.max(last, need.needed);
+      for (const one of [
+        ...this.#of(target),
+        ...this.#of(namedTarget(service)),
+        ...this.#parts.subscriptions.of(target),
+      ]) {
+        if (need.needed >= (needs.get(one)?.needed ?? 0)) needs.set(one, need);
+      }
+    }
+    for (const one of this.#of(serviceTarget("*"))) needs.set(one, { service: "*", needed: last });
+    return needs;
+  }
+
   #of(target: WatchTarget): Iterable<Subscriber> {
     return this.#byTarget.get(targetText(target))?.values() ?? [];
   }
@@ -219,7 +235,7 @@ export class Subscribers {
     return record && logIdOf(record.modifyIndex, 0);
   }
 
-  #open({ target, name, subscriber: id }: SubscriberQuery, { request }: WaitingCall): Subscriber {
+  #open({ target, name, subscriber: id }: SubscriberQuery, { request }: WaitingCall): NamedWatch {
     if (this.#isStopped) throw stopped();
     const { caller } = request.account;
     const { address } = request.caller;
@@ -238,7 +254,7 @@ export class Subscribers {
     return subscriber;
   }
 
-  #close(subscriber: Subscriber, call: WaitingCall): void {
+  #close(subscriber: NamedWatch, call: WaitingCall): void {
     if (--subscriber.openCount > 0 || this.#isStopped) return;
     // After a disconnect, keep the subscriber only if it sends acknowledgments, because only drains need an absent subscriber.
     if (subscriber.acknowledged === undefined && call.signal.aborted) subscriber.holding.end();
@@ -257,7 +273,7 @@ export class Subscribers {
     subscriber.wake?.(0);
   }
 
-  #wait(subscriber: Subscriber, { waitMs, signal }: WaitingCall): Promise<LogId> {
+  #wait(subscriber: NamedWatch, { waitMs, signal }: WaitingCall): Promise<LogId> {
     return new Promise((resolve) => {
       const end = (): void => wake(0);
       const wake = (logId: LogId): void => {

@@ -6,7 +6,9 @@ import type { ChangeEvent, KvRecord, Lock, LogId, Service, ServiceInstance } fro
 import type {
   ChangeGap,
   LockView,
+  Machine,
   MachineChange,
+  PublicMachine,
   RecordEvent,
   ServiceChange,
   WatchEvent,
@@ -109,7 +111,17 @@ function recordEvents(change: Omit<ServiceChange, "type">, withPrevious: boolean
   ];
 }
 
-function withoutWriters<T extends Writers>(record: T | null) {
+/** Returns an instance as a client node gets it. */
+export function publicInstance(instance: ServiceInstance): ServiceInstance | null {
+  return withoutWriters(redactInstance(instance));
+}
+
+/** Returns a machine as a client node gets it. */
+export function publicMachine({ owner: _owner, place: _place, ...record }: Machine): PublicMachine {
+  return record;
+}
+
+export function withoutWriters<T extends Writers>(record: T | null): Omit<T, keyof Writers> | null {
   if (record === null) return null;
   const { owner: _owner, author: _author, ...rest } = record;
   return rest;
@@ -184,7 +196,7 @@ export function watchEventOf(event: Exclude<WatchedEvent, ServiceChange>, withPr
 }
 
 function machineEvent({ machine, previous, logId }: MachineChange): WatchEvent {
-  const { owner: _owner, place: _place, ...record } = (machine ?? previous)!;
+  const record = publicMachine((machine ?? previous)!);
   return { type: "machine", machine: record.name.toLowerCase(), record: machine && record, logId };
 }
 

@@ -1,0 +1,151 @@
+import type { LogId, NodeId } from "@dister/types";
+import { parseNodeJson } from "../peers/node-json.ts";
+import {
+  type Item,
+  type ItemName,
+  SUBSCRIPTION_REPLY_MS,
+  SUBSCRIPTION_WAIT_MS,
+  type SubscriptionCall,
+  type SubscriptionReply,
+  type Target,
+} from "../peers/subscription-messages.ts";
+import type { Servers } from "./servers.ts";
+
+/** All that a server has sent up to a log id. */
+export interface Update {
+  readonly logId: LogId;
+  /** For each item, what the replies have said about it, oldest first. */
+  readonly items: ReadonlyMap<ItemName, readonly Item[]>;
+  /** The targets that are complete from this update on. */
+  readonly loaded: ReadonlySet<Target>;
+}
+
+export interface RunOptions {
+  readonly servers: Pick<Servers, "call">;
+  readonly server: NodeId;
+  readonly id: number;
+  /** The log id at which the node has the targets in `open.held`. */
+  readonly logId: LogId;
+  readonly open: NonNullable<SubscriptionCall["open"]>;
+  readonly onUpdate: (update: Update) => void;
+  readonly onRefused: (target: Target, reason: string) => void;
+  readonly onFailed: (error: unknown) => void;
+}
+
+/** A reply, with what its call has asked. */
+type Received = SubscriptionReply & { readonly isAsked: boolean; readonly added: readonly Target[] };
+
+/**
+ * The calls of one subscription at one server. One call waits for changes. Beside it, at most one *asks*: it changes the set, or
+ * catches up, and is answered at once. The first call is of that kind.
+ *
+ * Replies are collected until one has a log id, and are then passed on together. So the copy is always the state at one log id, from
+ * which another run can continue. The first failure of any call ends the run.
+ */
+export class SubscriptionRun {
+  readonly server: NodeId;
+  /** True from the first update. */
+  isLive = false;
+  readonly #options: RunOptions;
+  /** The changes of the set that the server has not been told. */
+  readonly #added = new Set<Target>();
+  readonly #removed = new Set<Target>();
+  /** The replies that have overtaken an earlier one, by their numbers. */
+  readonly #early = new Map<number, Received>();
+  #collected = { items: new Map<ItemName, Item[]>(), loaded: new Set<Target>() };
+  #replyCount = 0;
+  #logId: LogId;
+  #wantedLogId: LogId = 0;
+  #isAsking = false;
+  #isWaiting = false;
+  #isEnded = false;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+    this.server = options.server;
+    this.#logId = options.logId;
+  }
+
+  /** Adds targets, and makes the run reach a log id. */
+  ask(targets: readonly Target[], minLogId: LogId): void {
+    for (const target of targets) this.#added.add(target);
+    this.#wantedLogId = Math.max(this.#wantedLogId, minLogId);
+    this.#continue();
+  }
+
+  remove(target: Target): void {
+    this.#added.delete(target);
+    this.#removed.add(target);
+    this.#collected.loaded.delete(target);
+    this.#continue();
+  }
+
+  /** Ignores all further replies. The server keeps the subscription, so that drains still wait for the copy. */
+  end(): void {
+    this.#isEnded = true;
+  }
+
+  /** Ends the run. Resolves when the server knows that drains need not wait for it, or telling it has failed. */
+  async close(): Promise<void> {
+    const { servers, server, id } = this.#options;
+    this.end();
+    await servers.call(server, "client.unsubscribe", { id }).catch(() => undefined);
+  }
+
+  #continue(): void {
+    if (this.#isEnded) return;
+    const isOpen = this.#replyCount > 0;
+    const isBehind = this.#logId < this.#wantedLogId;
+    if (!this.#isAsking && (!isOpen || isBehind || this.#added.size + this.#removed.size > 0)) this.#ask(isOpen);
+    if (!this.#isWaiting && isOpen) this.#wait();
+  }
+
+  #ask(isOpen: boolean): void {
+    const ask = { remove: [...this.#removed], add: [...this.#added], minLogId: this.#wantedLogId };
+    this.#removed.clear();
+    this.#added.clear();
+    this.#isAsking = true;
+    void this.#call({ ask, ...(!isOpen && { open: this.#options.open }) });
+  }
+
+  #wait(): void {
+    this.#isWaiting = true;
+    void this.#call({});
+  }
+
+  async #call(call: Pick<SubscriptionCall, "ask" | "open">): Promise<void> {
+    const { servers, server, id, onFailed } = this.#options;
+    const waitMs = call.ask === undefined ? SUBSCRIPTION_WAIT_MS : 0;
+    let reply: SubscriptionReply;
+    try {
+      const body = Buffer.from(JSON.stringify({ id, logId: this.#logId, ...call } satisfies SubscriptionCall));
+      const timing = { waitMs, timeoutMs: waitMs + SUBSCRIPTION_REPLY_MS };
+      reply = parseNodeJson(await servers.call(server, "client.subscribe", body, timing)) as SubscriptionReply;
+    } catch (error) {
+      if (this.#isEnded) return;
+      this.end();
+      return onFailed(error);
+    }
+    if (call.ask === undefined) this.#isWaiting = false;
+    this.#early.set(reply.number, { ...reply, added: call.ask?.add ?? [], isAsked: call.ask !== undefined });
+    while (!this.#isEnded && this.#early.has(this.#replyCount + 1)) this.#take(this.#early.get(++this.#replyCount)!);
+    this.#continue();
+  }
+
+  #take({ number, logId, items, refused, added, isAsked }: Received): void {
+    const { onUpdate, onRefused } = this.#options;
+    const collected = this.#collected;
+    this.#early.delete(number);
+    for (const item of items) collected.items.getOrInsertComputed(`${item.type} ${item.name}`, () => []).push(item);
+    // A target that was removed meanwhile, and perhaps added again, waits for the next call.
+    for (const target of added) if (!this.#removed.has(target)) collected.loaded.add(target);
+    for (const [target, reason] of refused) onRefused(target, reason);
+    if (logId !== null && !this.#isEnded) {
+      this.#logId = logId;
+      this.#collected = { items: new Map(), loaded: new Set() };
+      this.isLive = true;
+      onUpdate({ logId, ...collected });
+    }
+    if (isAsked) this.#isAsking = false;
+  }
+}

@@ -1,0 +1,136 @@
+import { SeededRng } from "@dister/testing";
+import { LIMITS, type LogId, type Service, type StateReader } from "@dister/types";
+import { expect, it } from "vitest";
+import { Bench, callOf } from "../../test/cache-bench.ts";
+import { SUBSCRIPTION_BYTES, TARGET_BYTES } from "../features/subscriptions/served-subscription.ts";
+import type { Target } from "../peers/subscription-messages.ts";
+
+const SERVICES = ["web", "Web", "db"];
+const TARGETS: readonly Target[] = ["key a", "key b", "service web", "service db", "named web", "all"];
+const idsOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `i${at}`);
+
+type Readable = Pick<StateReader, "kv" | "service" | "services" | "servicesNamed">;
+
+/** Returns what a reader of each target sees. */
+function viewsOf(state: Readable): Record<string, unknown> {
+  const shown = (service: Service | undefined) =>
+    service?.instances.map(({ id, port }) => `${service.name} ${id} ${port}`);
+  return {
+    "key a": state.kv("a")?.value,
+    "key b": state.kv("b")?.value,
+    "service web": shown(state.service("web")),
+    "service db": shown(state.service("db")),
+    "named web": state.servicesNamed("web").map(shown),
+    all: state.services().map(shown),
+  };
+}
+
+it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  "a copy is always the state at its log id, and no drain passes it (seed %i)",
+  async (seed) => {
+    const bench = await Bench.start();
+    const rng = new SeededRng(seed);
+    const pick = <T>(from: readonly T[]): T => from[Math.floor(rng.next() * from.length)]!;
+    const history = new Map<LogId, Record<string, unknown>>([[bench.logId, viewsOf(bench.state)]]);
+    const someIds = (): string[] => idsOf(pick([3, 3, 400])).filter((_id, at) => at === 1 || rng.next() < 0.7);
+    const steps: (() => unknown)[] = [
+      () => bench.put(pick(["a", "b", "c"]), String(rng.next())),
+      () => bench.write({ type: "kvDelete", keys: [pick(["a", "b"])] }),
+      () => bench.setInstances(pick(SERVICES), someIds(), pick([1, 2])),
+      () => bench.setInstances(pick(SERVICES), someIds(), pick([1, 2])),
+      () => {
+        const service = pick(SERVICES);
+        return bench.write({ type: "instanceDelete", instances: ["i0", ...someIds()].map((id) => ({ service, id })) });
+      },
+      () => bench.write({ type: "serviceDelete", names: [pick(SERVICES)] }),
+      () => void bench.cache.use("one", pick(TARGETS)),
+      () => void bench.cache.use("one", pick(TARGETS)),
+      () => bench.cache.keep("one", () => undefined),
+      () => bench.cache.release(),
+      () => [...bench.underway][0]?.deliver(),
+      () => [...bench.underway][0]?.deliver(),
+      () => bench.cache.find("one", pick(TARGETS))?.subscription.refresh(),
+      () => bench.disconnect(pick(["S", "T"])),
+      () => Object.assign(bench, { reachable: pick([["S"], ["T"], ["S", "T"]]) }),
+      () => bench.pass(pick([1, 1, 300, 1_100])),
+    ];
+    let comparedCount = 0;
+    for (let step = 0; step < 400; step++) {
+      await pick(steps)();
+      history.set(bench.logId, viewsOf(bench.state));
+      for (const target of TARGETS) {
+        const entry = bench.cache.find("one", target);
+        if (entry?.state !== "loaded") continue;
+        const { copy } = entry.subscription;
+        expect(viewsOf(copy)[target], `${target} at step ${step}`).toEqual(history.get(copy.logId)![target]);
+        comparedCount++;
+        const isDrained = target === "service web" && bench.drain("web").pending.length === 0;
+        if (isDrained && entry.subscription.includes(entry, 0))
+          expect(viewsOf(copy)[target]).toEqual(history.get(bench.logId)![target]);
+      }
+    }
+    expect(comparedCount).toBeGreaterThan(400);
+    await bench.pass(3_000);
+    await bench.deliver();
+    for (const entry of TARGETS.flatMap((target) => bench.cache.find("one", target) ?? []))
+      expect(viewsOf(entry.subscription.copy)[entry.target]).toEqual(viewsOf(bench.state)[entry.target]);
+  },
+);
+
+it("a name costs a server an entry in an index, and no call", async () => {
+  const bench = await Bench.start();
+  await Promise.all(idsOf(100).map((name) => bench.service(name)));
+  expect(bench.asked).toHaveLength(2);
+  const { used } = bench.servers["S"]!.accounts.budgets.waitBytes;
+  expect(used).toBeLessThan(SUBSCRIPTION_BYTES + 100 * (TARGET_BYTES + 20));
+  await bench.pass(60_000);
+  expect(bench.replies).toHaveLength(2);
+});
+
+it("a large service arrives in small replies, and a move brings only its changed instances", async () => {
+  const bench = await Bench.start();
+  await bench.setInstances("web", idsOf(2_000));
+  const read = bench.service("web");
+  await bench.deliver();
+  expect((await read).value?.instances).toHaveLength(2_000);
+  expect(Math.max(...bench.replies.map((reply) => JSON.stringify(reply).length))).toBeLessThan(70_000);
+  bench.reachable = ["T"];
+  bench.disconnect("S");
+  await bench.setInstances("web", ["i7"], 2);
+  bench.replies.length = 0;
+  await bench.pass(2_000);
+  expect(bench.replies).toMatchObject([{ items: [{ isWhole: false, instances: [["i7", { port: 2 }]] }] }]);
+});
+
+it("a move after more changes than the history holds brings the changed services, and ends the deleted ones", async () => {
+  const bench = await Bench.start();
+  for (const name of ["changed", "deleted", "quiet"]) await bench.register(name, "active");
+  await bench.reads.services("local", callOf("one"));
+  await bench.cutOff();
+  await bench.register("changed", "draining");
+  await bench.write({ type: "serviceDelete", names: ["deleted"] });
+  const puts = idsOf(LIMITS.changesRetainedMax).map((key) => ({ type: "put", key, value: "" }) as const);
+  await bench.write({ type: "txn", compare: [], then: puts, else: [] });
+  await bench.put("last", "");
+  expect(bench.state.changesSince(0, 1).compacted).toBe(true);
+  bench.replies.length = 0;
+  bench.reachable = ["T"];
+  await bench.pass(2_000);
+  expect(bench.replies.flatMap(({ items }) => items.map(({ name }) => name)).sort()).toEqual(["changed", "deleted"]);
+  expect((await bench.reads.services("local", callOf("one"))).value).toMatchObject([
+    { name: "changed", instances: [{ mode: "draining" }] },
+    { name: "quiet" },
+  ]);
+});
+
+it("the name of a node has the machines below it, so that it is no missing name", async () => {
+  const bench = await Bench.start();
+  const machine = (name: string) => bench.write({ type: "machineSet", name, address: "192.0.2.9", meta: {} });
+  await machine("A.test");
+  await machine("other");
+  const entry = bench.cache.use("one", "node test");
+  await bench.reads.ready(entry);
+  await machine("b.test");
+  await bench.deliver();
+  expect(entry!.subscription.copy.machines().map(({ name }) => name)).toEqual(["A.test", "b.test"]);
+});

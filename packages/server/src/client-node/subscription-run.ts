@@ -8,6 +8,7 @@ import {
   type SubscriptionCall,
   type SubscriptionReply,
   type Target,
+  targetsOf,
 } from "../peers/subscription-messages.ts";
 import type { Servers } from "./servers.ts";
 
@@ -27,6 +28,8 @@ export interface RunOptions {
   /** The log id at which the node has the targets in `open.held`. */
   readonly logId: LogId;
   readonly open: NonNullable<SubscriptionCall["open"]>;
+  /** True if the copy has a target completely. */
+  readonly isLoaded: (target: Target) => boolean;
   readonly onUpdate: (update: Update) => void;
   readonly onRefused: (target: Target, reason: string) => void;
   readonly onFailed: (error: unknown) => void;
@@ -41,6 +44,9 @@ type Received = SubscriptionReply & { readonly isAsked: boolean; readonly added:
  *
  * Replies are collected until one has a log id, and are then passed on together. So the copy is always the state at one log id, from
  * which another run can continue. The first failure of any call ends the run.
+ *
+ * Only the items of targets that the server has confirmed are collected. Any other item stems from a removed target, so the server
+ * may send neither its rest nor its deletion.
  */
 export class SubscriptionRun {
   readonly server: NodeId;
@@ -76,7 +82,9 @@ export class SubscriptionRun {
   remove(target: Target): void {
     this.#added.delete(target);
     this.#removed.add(target);
-    this.#collected.loaded.delete(target);
+    const { items, loaded } = this.#collected;
+    loaded.delete(target);
+    for (const item of items.keys()) if (!this.#isFollowed(item)) items.delete(item);
     this.#continue();
   }
 
@@ -136,9 +144,9 @@ export class SubscriptionRun {
     const { onUpdate, onRefused } = this.#options;
     const collected = this.#collected;
     this.#early.delete(number);
-    for (const item of items) collected.items.getOrInsertComputed(`${item.type} ${item.name}`, () => []).push(item);
     // A target that was removed meanwhile, and perhaps added again, waits for the next call.
     for (const target of added) if (!this.#removed.has(target)) collected.loaded.add(target);
+    for (const item of items) this.#collect(item);
     for (const [target, reason] of refused) onRefused(target, reason);
     if (logId !== null && !this.#isEnded) {
       this.#logId = logId;
@@ -147,5 +155,17 @@ export class SubscriptionRun {
       onUpdate({ logId, ...collected });
     }
     if (isAsked) this.#isAsking = false;
+  }
+
+  #collect(item: Item): void {
+    const name: ItemName = `${item.type} ${item.name}`;
+    const { items } = this.#collected;
+    if (!this.#isFollowed(name)) return;
+    if (item.type !== "service" || item.isWhole) items.set(name, [item]);
+    else items.getOrInsertComputed(name, () => []).push(item);
+  }
+
+  #isFollowed(item: ItemName): boolean {
+    return targetsOf(item).some((target) => this.#collected.loaded.has(target) || this.#options.isLoaded(target));
   }
 }

@@ -134,3 +134,41 @@ it("the name of a node has the machines below it, so that it is no missing name"
   await bench.deliver();
   expect(entry!.subscription.copy.machines().map(({ name }) => name)).toEqual(["A.test", "b.test"]);
 });
+
+it("a name that is still loading keeps no item of a removed name, whose deletion it would miss", async () => {
+  const bench = await Bench.start();
+  await bench.value("other");
+  const web = bench.cache.use("one", "service web")!;
+  await bench.reads.ready(web);
+  await bench.setInstances("web", ["a"]);
+  await bench.pass(1);
+  // The reply with the new service is on its way. While another call is open, the server learns of no change of the set.
+  bench.stall = Promise.withResolvers();
+  bench.cache.use("one", "key stalled");
+  await bench.pass(1);
+  const all = bench.cache.use("one", "all")!;
+  await bench.deliver();
+  // Another reply is on its way, so the deletion is still unsent when the server removes the name.
+  await bench.put("other", "new");
+  await bench.pass(1);
+  await bench.write({ type: "serviceDelete", names: ["web"] });
+  await web.subscription.remove(web);
+  bench.stall.resolve();
+  await bench.pass(1);
+  await bench.deliver();
+  expect([all.state, all.subscription.copy.services()]).toEqual(["loaded", []]);
+});
+
+it("a name that is removed and added again gets no item from before, whose deletion it would miss", async () => {
+  const bench = await Bench.start();
+  await bench.value("other");
+  const first = bench.cache.use("one", "named web")!;
+  await bench.reads.ready(first);
+  await bench.setInstances("web", ["a"]);
+  await bench.pass(1);
+  await bench.write({ type: "serviceDelete", names: ["web"] });
+  void first.subscription.remove(first);
+  const second = bench.cache.use("one", "named web")!;
+  await bench.deliver();
+  expect([second.state, second.subscription.copy.services()]).toEqual(["loaded", []]);
+});

@@ -179,6 +179,7 @@ export class Subscription {
       id: nextId(),
       logId: this.copy.logId,
       open: { secret, name, subscriber, held: loaded.map(({ target }) => target), items: [...new Set(items)] },
+      isLoaded: (target) => this.#entries.get(target)?.state === "loaded",
       onUpdate: (update) => this.#update(update),
       onRefused: (target, reason) => this.#refuse(this.#entries.get(target), reason),
       onFailed: (error) => this.#fail(error),
@@ -198,20 +199,21 @@ export class Subscription {
   #update({ logId, items, loaded }: Update): void {
     const resized = new Set<Entry>();
     this.copy.logId = logId;
+    for (const entry of [...loaded].flatMap((target) => this.#entries.get(target) ?? [])) {
+      resized.add(Object.assign(entry, { state: "loaded", changedLogId: logId }));
+    }
     for (const [item, parts] of items) {
-      const entries = this.#entriesOf(item);
-      const hasChanged = entries.length > 0 && this.copy.apply(parts);
+      // A target that is still loading gets no item, because the server would not tell it of a deletion.
+      const entries = this.#entriesOf(item).filter(({ state }) => state === "loaded");
+      const hasChanged = this.copy.apply(parts);
       const bytes = this.copy.bytesOf(item);
       for (const entry of entries) {
         entry.bytes += bytes - (entry.items.get(item) ?? 0);
         if (bytes === 0) entry.items.delete(item);
         else entry.items.set(item, bytes);
         if (hasChanged) entry.changedLogId = logId;
-        if (entry.state === "loaded") resized.add(entry);
+        resized.add(entry);
       }
-    }
-    for (const entry of [...loaded].flatMap((target) => this.#entries.get(target) ?? [])) {
-      resized.add(Object.assign(entry, { state: "loaded", changedLogId: logId }));
     }
     void this.#former?.close();
     this.#former = undefined;

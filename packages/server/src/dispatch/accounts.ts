@@ -158,6 +158,14 @@ export class Holding {
     this.set(budget.resource, this.caller, this.amount + amount);
   }
 
+  /** Gives back a part of the amount. Unlike {@link set}, this cannot fail, and evicts nothing. */
+  shrink(amount: number): void {
+    const budget = this.#budget;
+    this.release();
+    this.amount -= amount;
+    this.#enter(budget);
+  }
+
   /** Records that the connection or call has made progress, so that it does not count as stalled for the next `yieldsInMs`. */
   refresh(yieldsInMs: number): void {
     const budget = this.#budget;

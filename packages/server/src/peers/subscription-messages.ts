@@ -27,12 +27,15 @@ export const SUBSCRIPTION_WAIT_MS = 120_000;
  */
 export const SUBSCRIPTION_REPLY_MS = 20_000;
 
-const textOf = <Text extends string>(pattern: RegExp) =>
+/** Lower case can make a name twice as long. */
+const NAME_CHARS_MAX = 2 * LIMITS.nameCharsMax;
+
+const textOf = <Text extends string>(pattern: RegExp, charsMax: number) =>
   z
     .string()
-    .max(LIMITS.keyBytesMax + "service ".length)
+    .max(charsMax + "service ".length)
     .regex(pattern) as z.ZodType as z.ZodType<Text>;
-const targets = z.array(textOf<Target>(/^(?:all$|(?:key|service|named|node) )/));
+const targets = z.array(textOf<Target>(/^(?:all$|(?:key|service|named|node) )/, LIMITS.keyBytesMax));
 const subscriberName = z.string().max(LIMITS.nameCharsMax).regex(SUBSCRIBER_NAME);
 
 export const SubscriptionCallSchema = z.object({
@@ -47,7 +50,7 @@ export const SubscriptionCallSchema = z.object({
       subscriber: subscriberName,
       /** The targets that the node has at `logId`, and those of their items that are no targets themselves. */
       held: targets,
-      items: z.array(textOf<ItemName>(/^(?:service|machine) /)),
+      items: z.array(textOf<ItemName>(/^(?:service|machine) /, NAME_CHARS_MAX)),
     })
     .optional(),
   /** The node has all changes up to this log id. Drains wait until it has reached theirs. */
@@ -96,6 +99,8 @@ export function targetsOf(item: ItemName): Target[] {
   const { type, name } = parseName(item);
   if (type === "key") return [`key ${name}`];
   if (type === "service") return [`service ${name}`, `named ${name.toLowerCase()}`, ALL_TARGET];
-  const labels = name.split(".");
-  return [...labels.map((_label, at): Target => `node ${labels.slice(at).join(".")}`), ALL_TARGET];
+  const targets: Target[] = [`node ${name}`];
+  for (let dot = name.indexOf("."); dot >= 0; dot = name.indexOf(".", dot + 1))
+    targets.push(`node ${name.slice(dot + 1)}`);
+  return [...targets, ALL_TARGET];
 }

@@ -1,5 +1,6 @@
 import { type Clock, DisterError, isDisterError, LIMITS, type LogId, type StateReader } from "@dister/types";
 import { type AccountKey, type Accounts, Holding } from "../../dispatch/accounts.ts";
+import { STALLED_MS } from "../../dispatch/call-account.ts";
 import type { LeaseOwners, Policy } from "../../dispatch/policy.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
 import {
@@ -17,6 +18,8 @@ import { type ItemState, type RecordTexts, UnsentItems } from "./unsent-items.ts
 /** Estimated memory of a subscription with its open call, and of one target without its text. */
 export const SUBSCRIPTION_BYTES = 3 * 1024;
 export const TARGET_BYTES = 128;
+/** Estimated memory of an item that waits to be sent. */
+const UNSENT_BYTES = 128;
 /** A reply ends once its items have about this many characters. A heartbeat can then pass even on a slow network. */
 const REPLY_CHARS = 64 * 1024;
 
@@ -54,6 +57,8 @@ export class ServedSubscription implements Subscriber {
   readonly #parts: SubscriptionParts;
   readonly #owner: SubscriptionOwner;
   readonly #holding: Holding;
+  /** The memory of the items that the last reply has left unsent. */
+  readonly #rest: Holding;
   readonly #targets = new Set<Target>();
   readonly #unsent = new UnsentItems();
   #refused: [Target, string][] = [];
@@ -71,6 +76,7 @@ export class ServedSubscription implements Subscriber {
     ({ key: this.key, name: this.name, token: this.token, address: this.address } = owner);
     this.#repliedMs = parts.clock.nowMs();
     this.#holding = new Holding(parts.accounts, () => this.end(ended("its account is full")));
+    this.#rest = new Holding(parts.accounts, this.#holding.end);
     this.#holding.set("waitBytes", owner.account, SUBSCRIPTION_BYTES);
   }
 
@@ -89,7 +95,7 @@ export class ServedSubscription implements Subscriber {
   /** Continues from the copy that the node has brought from another server. */
   resume(logId: LogId, { held, items }: NonNullable<SubscriptionCall["open"]>): void {
     const { state } = this.#parts;
-    const present = held.flatMap((target) => (this.#addTarget(target) ? itemsOf(target, state) : []));
+    const present = [...new Set(held)].flatMap((target) => (this.#addTarget(target) ? itemsOf(target, state) : []));
     const all = new Set([...present, ...items.filter((item) => this.#has(item))]);
     addChangedSince(logId, all, state, this.#unsent);
   }
@@ -98,7 +104,7 @@ export class ServedSubscription implements Subscriber {
   ask(logId: LogId, { remove, add }: NonNullable<SubscriptionCall["ask"]>): Uint8Array {
     this.#acknowledge(logId);
     this.#removeTargets(remove);
-    for (const target of add) {
+    for (const target of new Set(add)) {
       if (this.#addTarget(target)) for (const item of itemsOf(target, this.#parts.state)) this.#unsent.add(item);
     }
     return this.#reply();
@@ -150,6 +156,7 @@ export class ServedSubscription implements Subscriber {
   end(error: DisterError): void {
     this.#ended ??= error;
     this.#holding.release();
+    this.#rest.release();
     this.#unsent.keepOnly(() => false);
     if (this.#waiting === undefined) return;
     this.#waiting.reject(error);
@@ -173,6 +180,8 @@ export class ServedSubscription implements Subscriber {
     this.#checkRights();
     const items = this.#unsent.take(state, texts, REPLY_CHARS).join();
     const logId = this.#unsent.isEmpty ? state.appliedLogId() : null;
+    this.#rest.setOrEnd("replyBytes", this.#owner.account, this.#unsent.size * UNSENT_BYTES, STALLED_MS);
+    if (this.#ended !== undefined) throw this.#ended;
     const refused = JSON.stringify(this.#refused);
     this.#refused = [];
     this.#repliedMs = clock.nowMs();
@@ -220,8 +229,7 @@ export class ServedSubscription implements Subscriber {
       if (index.get(target)!.size === 0) index.delete(target);
     }
     this.#unsent.keepOnly((item) => this.#has(item));
-    const bytes = removed.reduce((left, target) => left - bytesOf(target), this.#holding.amount);
-    if (this.#ended === undefined) this.#holding.setOrEnd("waitBytes", this.#owner.account, bytes);
+    this.#holding.shrink(removed.reduce((sum, target) => sum + bytesOf(target), 0));
   }
 
   #has(item: ItemName): boolean {

@@ -1,8 +1,8 @@
 // What the targets of a subscription mean in the state of a member.
 
 import { type ChangeEvent, type LogId, logIdIndex, type StateReader } from "@dister/types";
-import type { Permission } from "@dister/types/internal";
-import { type ItemName, parseName, type Target } from "../../peers/subscription-messages.ts";
+import type { Machine, Permission } from "@dister/types/internal";
+import { type ItemName, parseName, type Target, targetsOf } from "../../peers/subscription-messages.ts";
 import type { UnsentItems } from "./unsent-items.ts";
 
 export type TargetState = Pick<
@@ -10,11 +10,13 @@ export type TargetState = Pick<
   "kv" | "service" | "services" | "servicesNamed" | "machine" | "machines" | "changesSince"
 >;
 
+/** The result of {@link machinesByTarget}. The state keeps its list of machines until one of them changes. */
+const MACHINES_BELOW = new WeakMap<readonly Machine[], ReadonlyMap<Target, readonly ItemName[]>>();
+
 /** Returns the items of a target. That of a key or a service is included even if it does not exist. */
 export function itemsOf(target: Target, state: TargetState): ItemName[] {
   const { type, name } = parseName(target);
   const ofService = (one: { name: string }): ItemName => `service ${one.name}`;
-  const ofMachine = (one: { name: string }): ItemName => `machine ${one.name.toLowerCase()}`;
   switch (type) {
     case "key":
     case "service":
@@ -24,13 +26,23 @@ export function itemsOf(target: Target, state: TargetState): ItemName[] {
     case "node":
       // The machines below a name matter only if no machine has the name itself.
       if (state.machine(name) !== undefined) return [`machine ${name}`];
-      return state
-        .machines()
-        .map(ofMachine)
-        .filter((item) => item.endsWith(`.${name}`));
+      return [...(MACHINES_BELOW.getOrInsertComputed(state.machines(), machinesByTarget).get(target) ?? [])];
     case "all":
       return [...state.services().map(ofService), ...state.machines().map(ofMachine)];
   }
+}
+
+function ofMachine({ name }: Machine): ItemName {
+  return `machine ${name.toLowerCase()}`;
+}
+
+/** Groups the machines that have a dot in their names. */
+function machinesByTarget(machines: readonly Machine[]): Map<Target, ItemName[]> {
+  const byTarget = new Map<Target, ItemName[]>();
+  for (const item of machines.filter(({ name }) => name.includes(".")).map(ofMachine)) {
+    for (const target of targetsOf(item)) byTarget.getOrInsertComputed(target, () => []).push(item);
+  }
+  return byTarget;
 }
 
 /** Returns the right that a target needs. It is that of the watch of the same data. */

@@ -40,6 +40,10 @@ export class UnsentItems {
   /** Undefined stands for the whole item. */
   readonly #items = new Map<ItemName, Lack | undefined>();
 
+  get size(): number {
+    return this.#items.size;
+  }
+
   get isEmpty(): boolean {
     return this.#items.size === 0;
   }

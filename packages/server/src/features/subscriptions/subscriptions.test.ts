@@ -1,0 +1,58 @@
+import { expect, it, vi } from "vitest";
+import { Bench } from "../../../test/cache-bench.ts";
+import { Holding } from "../../dispatch/accounts.ts";
+import type { SubscriptionCall, SubscriptionReply, Target } from "../../peers/subscription-messages.ts";
+
+const OPEN = { secret: "one", name: "c", subscriber: "1", held: [], items: [] };
+const namesOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at}`);
+
+/** Makes a call that does not wait, as a client node. */
+async function ask(
+  bench: Bench,
+  { remove = [], add = [], ...call }: Partial<SubscriptionCall> & { remove?: Target[]; add?: Target[] },
+): Promise<SubscriptionReply> {
+  const { subscriptions, connection } = bench.servers["S"]!;
+  const body = JSON.stringify({ id: 1, logId: 0, ask: { remove, add, minLogId: 0 }, ...call });
+  return JSON.parse(String(await subscriptions.handle(Buffer.from(body), { ip: "192.0.2.1" }, connection.signal)));
+}
+
+it("removing a name while the account is full loses no change of the other names", async () => {
+  const bench = await Bench.start();
+  await ask(bench, { open: OPEN, add: ["key a", "key b"] });
+  const { accounts } = bench.servers["S"]!;
+  new Holding(accounts, () => undefined).set("waitBytes", "one", accounts.budgets.waitBytes.allowedTo("one"));
+  await bench.put("a", "new");
+  const reply = await ask(bench, { remove: ["key b"] });
+  expect(reply).toMatchObject({ logId: bench.logId, items: [{ name: "a", record: { value: "new" } }] });
+});
+
+it("a call reads all services once, however often it names them", async () => {
+  const bench = await Bench.start();
+  const services = vi.spyOn(bench.state, "services");
+  const all = namesOf(100).map((): Target => "all");
+  await ask(bench, { open: { ...OPEN, held: all }, add: all });
+  expect(services).toHaveBeenCalledTimes(2);
+});
+
+it("the names of missing nodes do not each read all machines", async () => {
+  const bench = await Bench.start();
+  await bench.write({ type: "machineSet", name: "a.n7", address: "192.0.2.9", meta: {} });
+  const machine = bench.state.machine("a.n7")!;
+  const name = vi.fn(() => "a.n7");
+  vi.spyOn(bench.state, "machines").mockReturnValue([Object.defineProperty({ ...machine }, "name", { get: name })]);
+  const reply = await ask(bench, { open: OPEN, add: namesOf(100).map((one): Target => `node ${one}`) });
+  expect(reply.items).toMatchObject([{ name: "a.n7" }]);
+  expect(name.mock.calls.length).toBeLessThan(5);
+});
+
+it("the items that a node does not fetch count toward its account, and yield to other callers", async () => {
+  const bench = await Bench.start();
+  const items = namesOf(5_000).map((name) => `service ${name}` as const);
+  const reply = await ask(bench, { open: { ...OPEN, held: ["all"], items } });
+  const { accounts } = bench.servers["S"]!;
+  const { replyBytes } = accounts.budgets;
+  expect(replyBytes.used).toBeGreaterThan(100 * (items.length - reply.items.length));
+  await bench.pass(2_000);
+  new Holding(accounts, () => undefined).set("replyBytes", "two", replyBytes.total);
+  await expect(ask(bench, {})).rejects.toThrow("its account is full");
+});

@@ -84,3 +84,30 @@ it("a blocking query continues with the rest of its wait, also after each server
   const reply = await relay.send({ ...request, repeatUrl, signal: new AbortController().signal, waitMs: 300_000 });
   expect([reply.status, repeatUrl.mock.calls.flat()]).toEqual([200, [20_000, 40_000, 60_000, 80_000]]);
 });
+
+it.each([
+  ["a reply", async () => encodeForwarded({ status: 429, headers: {}, logId: 1 }, new Uint8Array(0))],
+  ["an error", () => Promise.reject(new DisterError("DISTER_ERR_MESSAGE", { reason: "it is refused" }))],
+])("a write that a silent server may have applied is not reported as refused by %s of the next", async (_, refuse) => {
+  const clock = new ManualClock();
+  const timeout = new DisterError("DISTER_ERR_TIMEOUT", { what: "server a", timeoutMs: 400 });
+  const servers = {
+    ranked: () => ["a", "b"],
+    call: (server: string) => (server === "a" ? Promise.reject(timeout) : refuse()),
+    recordFailure: (server: string) => server === "a",
+    isOfThisRelease: () => true,
+    holdMs: 4_000,
+  };
+  const relay = new Relay({
+    ...through(servers, clock),
+    self: "client",
+    reads: { answered: () => undefined },
+    credentials,
+    followed: () => null,
+    session: "r",
+    clock,
+  });
+  const request = { method: "PUT", url: "/v1/kv/a", secret: undefined, body: new Uint8Array(0), changes: [] };
+  const sent = relay.send({ ...request, isCommand: true, signal: new AbortController().signal, waitMs: 0 });
+  await expect(sent).rejects.toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME" });
+});

@@ -71,6 +71,9 @@ export class Relay implements AgentLink {
     let isKnown = false;
     try {
       const reply = await this.#send(request, attempts);
+      // A server refuses a request at a limit before it learns what the earlier attempts have done.
+      if (reply.status === 429 && attempts.unknown.length > 1 && request.repeatUrl === undefined)
+        throw unknownOutcome("");
       isKnown = reply.status < 500;
       return reply;
     } finally {
@@ -102,11 +105,12 @@ export class Relay implements AgentLink {
         });
         if (reply.status < 500 || request.repeatUrl === undefined || !needsLeader) return reply;
       } catch (error) {
-        if (server !== undefined && !servers.recordFailure(server, error)) throw error;
+        const isInDoubt = attempts.unknown.length > 0 && request.repeatUrl === undefined;
+        const failure = isInDoubt ? unknownOutcome("", error) : error;
+        if (server !== undefined && !servers.recordFailure(server, error)) throw failure;
         if (classifyError(error) === "unknown" && !this.#canRepeat(request, server!)) throw unknownOutcome("", error);
         const isOver = (!needsLeader && clock.nowMs() >= endMs) || attempts.unknown.length > EARLIER_ATTEMPTS_MAX;
-        if (isOver)
-          throw attempts.unknown.length > 0 && request.repeatUrl === undefined ? unknownOutcome("", error) : error;
+        if (isOver) throw failure;
         if (!needsLeader) await sleep(clock, RETRY_MS);
       }
       if (server !== undefined) url = request.repeatUrl?.(clock.nowMs() - startMs) ?? url;

@@ -253,7 +253,7 @@ describe("status", () => {
       "node     app (00000000000000CC), client",
       "servers  alpha",
       "source   alpha; up to date 250 ms ago",
-      "cache    2 keys (2.0 KiB), 3 services",
+      "cache    2 keys, 3 services (2.0 KiB)",
       "voters   5 of 5 voters working, 3 needed; the cluster survives 2 more failures",
       "",
       ...TABLE,
@@ -265,6 +265,16 @@ describe("status", () => {
     expect(await dister("status")).toBe(6);
     expect(io.out).toContain("source   none; no data yet\n");
     expect(io.out).toContain("waiting  no server\n");
+    for (const [hasAllNames, watches, text] of [
+      [true, 1, "every name in DNS"],
+      [false, 2, "only the names in its cache"],
+      [false, 0, "nothing, because its cache is empty"],
+    ] as const) {
+      const client = { ...asClient, hasAllNames, cache: { ...asClient.cache, watches } };
+      api.on("GET /api/v1/cluster/status", { ...report, members: [], client });
+      await dister("status");
+      expect(io.out).toContain(`offline  without a server, this node answers ${text}\n`);
+    }
   });
 
   test("--json prints the complete reply", async () => {

@@ -36,7 +36,7 @@ export function statusText(report: MemberStatus): string {
 
 /** Formats the status of a client node: its servers, and the age of its data. */
 export function clientText(report: ClientStatus): string {
-  const { following, leader, ageMs, servers, cache, hasAllNames } = report.client;
+  const { following, leader, ageMs, servers, cache } = report.client;
   const { node, cluster, waitingFor, services } = report;
   const nameOf = (id: string): string => servers.find((server) => server.id === id)?.name ?? id;
   const age = ageMs === null ? "no data yet" : `up to date ${durationText(ageMs)} ago`;
@@ -46,14 +46,20 @@ export function clientText(report: ClientStatus): string {
     ["node", `${node.name} (${node.id}), client`],
     ["servers", servers.length === 0 ? "none" : servers.map(({ name }) => name).join(", ")],
     ["source", `${following === null ? "none" : nameOf(following)}; ${age}`],
-    ["cache", `${countText(cache.keys, "key")} (${bytesText(cache.bytes)}), ${countText(services, "service")}`],
-    ["outage", hasAllNames ? "DNS would answer every name" : "the cache would answer the names that were asked before"],
+    ["cache", `${countText(cache.keys, "key")}, ${countText(services, "service")} (${bytesText(cache.bytes)})`],
   ];
-  facts.push(...voterFacts(report), ...certificateFact(report));
+  facts.push(...offlineFact(report), ...voterFacts(report), ...certificateFact(report));
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
+}
+
+/** Tells what a client node can answer without a server. A node of 0.6.0 does not report that. */
+function offlineFact({ client: { cache, hasAllNames } }: ClientStatus): [string, string][] {
+  if (hasAllNames === undefined) return [];
+  const cached = cache.watches === 0 ? "nothing, because its cache is empty" : "only the names in its cache";
+  return [["offline", `without a server, this node answers ${hasAllNames ? "every name in DNS" : cached}`]];
 }
 
 /** Appends problems to a text, each with its severity, and with what to do about it. */

@@ -1,5 +1,6 @@
 // Upgrades from the real 0.6.0, which has state version 5.
 
+import { Resolver } from "node:dns/promises";
 import { rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -54,6 +55,40 @@ test("a mixed cluster takes writes under either leader, and its nodes can go bac
   cluster.program = PRESENT;
   await start(cluster, 2);
   expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
+});
+
+test("a client node keeps answering, while its servers go back to 0.6.0 and forward again", async () => {
+  const [consulPort, dnsPort] = (await reservePorts(2)) as [number, number];
+  const cluster = await bootstrap(3, released.daemon);
+  await roll(cluster, SERVERS, PRESENT);
+  const client = await cluster.add({ Role: "client", Consul: { port: consulPort }, Dns: { port: dnsPort } });
+  const resolver = new Resolver();
+  resolver.setServers([`127.0.0.1:${dnsPort}`]);
+  const put = async (path: string, body: object): Promise<void> => {
+    const reply = await fetch(`http://127.0.0.1:${consulPort}/v1/${path}`, {
+      method: "PUT",
+      body: JSON.stringify(body),
+    });
+    expect(reply.status, await reply.text()).toBe(200);
+  };
+  const portsInDns = async () => (await resolver.resolveSrv("web.service.consul")).map(({ port }) => port);
+  await put("catalog/register", { Node: "Far", Address: "127.0.0.9" });
+  await put("agent/service/register", { Name: "web", ID: "first", Address: "127.0.0.1", Port: 1 });
+  for (const [round, program] of [PRESENT, released.daemon, PRESENT].entries()) {
+    if (round > 0) await roll(cluster, SERVERS, program);
+    const port = round + 2;
+    await put("agent/service/register", { Name: "web", ID: `next${port}`, Address: "127.0.0.1", Port: port });
+    expect(await portsInDns()).toEqual([1, port]);
+    expect(await resolver.resolve4("far.node.consul")).toEqual(["127.0.0.9"]);
+    expect(await resolver.resolvePtr("9.0.0.127.in-addr.arpa")).toEqual(["Far.node.dc1.consul"]);
+    await put(`agent/service/maintenance/next${port}?enable=true`, {});
+    expect(await portsInDns()).toEqual([1]);
+    expect((await ask(cluster, client, "GET /api/v1/services/web/balance")).data).toMatchObject({ port: 1 });
+    await put("kv/key", [round]);
+    expect((await ask(cluster, client, "GET /api/v1/keys/key?consistency=local")).data).toMatchObject({
+      value: `[${round}]`,
+    });
+  }
 });
 
 test("a mixed cluster with secrets takes writes, and its traffic is encrypted when all nodes are upgraded", async () => {

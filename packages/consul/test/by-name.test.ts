@@ -133,7 +133,10 @@ test.each(Object.entries(CHANGES))(
       expect([query.isEnded, after.index > before.index], route).toEqual([isOwn, isOwn]);
       if (isOwn) continue;
       expect(query.turns, route).toBeLessThanOrEqual(1);
-      if (agent.store.service("web") === webBefore) expect(after.bodyKey, route).toEqual(before.bodyKey);
+      // A body can change in its `ModifyIndex` alone. Any service can put such a number into `health/state`.
+      if (after.text !== before.text) expect(after.bodyKey, route).not.toEqual(before.bodyKey);
+      else if (agent.store.service("web") === webBefore && route !== "health/state/")
+        expect(after.bodyKey, route).toEqual(before.bodyKey);
     }
   },
 );

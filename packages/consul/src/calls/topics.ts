@@ -14,6 +14,12 @@ export const TOPIC_ROUTES = Object.freeze({
   "catalog/services": "list",
   "catalog/nodes": "list",
   "session/list": "list",
+  /**
+   * Nothing waits for these two. They change with `CreateIndex` and `ModifyIndex`, which cached replies contain: those of the nodes of
+   * one service, and those in the list that has this route.
+   */
+  "numbers/service": "service",
+  "numbers/list": "list",
 } as const);
 
 export type TopicRoute = keyof typeof TOPIC_ROUTES;

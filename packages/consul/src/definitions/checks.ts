@@ -9,6 +9,8 @@ export type CheckStatus = (typeof STATUSES)[number];
 
 /** An instance with its service. */
 export interface Entry {
+  /** For the checks of a node: the index of their own last change, because their service changes with every node. */
+  readonly modifyIndex?: number;
   readonly service: Service;
   readonly instance: ServiceInstance;
 }

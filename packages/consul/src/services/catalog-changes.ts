@@ -52,6 +52,7 @@ export class CatalogChanges implements TopicSource {
   }
 
   changed(event: ChangeEvent, topics: Topics): void {
+    if (event.type === "service") topics.add("numbers/list", "health/state");
     if (event.type === "machine") this.#machineChanged(event, topics);
     else if (event.type === "members") this.#membersChanged(event.membership.members, topics);
     else if (event.type === "service" && event.name === NODE_CHECKS_SERVICE) this.#nodeChecksChanged(event, topics);
@@ -62,6 +63,8 @@ export class CatalogChanges implements TopicSource {
     const { name } = (machine ?? previous)!;
     const [before, after] = [previous, machine].map((one) => this.#catalog.nodes.withMachine(name, one ?? undefined));
     const [oldView, view] = [before, after].map((node) => node && withoutIndexes(viewNode(node, "")));
+    topics.add("numbers/list", "catalog/nodes");
+    this.#changeNumbers(name, topics);
     const isRenamed = before?.name !== after?.name;
     if (!isDeepStrictEqual(oldView, view)) this.#describeNode(name, { isRenamed }, topics);
     this.#changeNodeChecks(name, changedStatuses(checksOfNode(before), checksOfNode(after)), topics);
@@ -90,8 +93,10 @@ export class CatalogChanges implements TopicSource {
       const isSameHolder = instance !== null && previous !== null && hasSamePlace(instance, previous);
       // Other checks of the node can take the place of those that come or go.
       const statuses = isSameHolder ? changedStatuses(checksWith(previous), checksWith(instance)) : STATUSES;
-      for (const one of [instance, previous])
-        if (one !== null) this.#changeNodeChecks(nodeNameOf(one), statuses, topics);
+      for (const one of [instance, previous].filter((checks) => checks !== null)) {
+        this.#changeNodeChecks(nodeNameOf(one), statuses, topics);
+        this.#changeNumbers(nodeNameOf(one), topics);
+      }
     }
   }
 
@@ -147,6 +152,10 @@ export class CatalogChanges implements TopicSource {
     if (statuses.length === 0) return;
     addChecks(name.toLowerCase(), statuses, topics);
     for (const service of this.#servicesAt(name)) topics.add("health/service", foldedName(service));
+  }
+
+  #changeNumbers(node: string, topics: Topics): void {
+    for (const service of this.#servicesAt(node)) topics.add("numbers/service", foldedName(service));
   }
 
   #servicesAt(node: string): string[] {

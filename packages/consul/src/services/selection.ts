@@ -1,5 +1,6 @@
 import { type CatalogNode, type FrozenNodes, NODES_SCOPE, type Nodes, nodeNameOf } from "@dister/model/consul-catalog";
 import type { Service } from "@dister/types";
+import type { BodyKey } from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import { type Query, type RouteParts, waitsFor } from "../calls/route.ts";
@@ -10,12 +11,35 @@ import type { Entry } from "../definitions/checks.ts";
 /** Even a query with a cached reply goes through the instances of its service. Up to this many take a few microseconds. */
 const FEW_INSTANCES = 50;
 
-/** The nodes of each service, which all replies share until the index of the service's health rises, or the members change. */
+/** The nodes of each service, which all replies share until one of those nodes or the members change. */
 const NODES = new WeakMap<Service, { readonly index: number; readonly members: object; readonly nodes: FrozenNodes }>();
 
 /** Returns the common fields of a blocking query of the catalog: the required right, what to wait for, and the index function. */
 export function catalogQuery(topic: Topic, parts: RouteParts): Omit<Query, "reply"> {
-  return { right: "service:read", ...waitsFor(topic, parts) };
+  const { backend, indexes } = parts;
+  const sources = () => [indexes.topic(topic), backend.members(), ...numberSources(topic, parts)];
+  return { right: "service:read", sources, ...waitsFor(topic, parts) };
+}
+
+/** Returns where the `CreateIndex` and `ModifyIndex` of an answer come from. They can change without a change of its topic. */
+function numberSources(
+  { route, name }: Topic,
+  { backend: { state }, catalog, indexes }: RouteParts,
+): BodyKey["sources"] {
+  const servicesAtNode = () => catalog.serviceNamesAt(name).map((service) => state.service(service));
+  switch (route) {
+    case "health/service":
+      return [indexes.topic({ route: "numbers/service", name })];
+    case "catalog/node":
+      return [state.machine(name), ...servicesAtNode()];
+    case "health/node":
+      return [catalog.nodes.get(name)?.checks?.modifyIndex, ...servicesAtNode()];
+    case "catalog/nodes":
+    case "health/state":
+      return [indexes.topic({ route: "numbers/list", name: route })];
+    default:
+      return [];
+  }
 }
 
 /** As {@link catalogQuery}, for a query of one service. */
@@ -25,7 +49,7 @@ export function oneService(route: Topic["route"], name: string, parts: RoutePart
   const service = () => backend.state.service(catalog.storedName(name));
   return {
     ...catalogQuery(topic, parts),
-    sources: () => [service(), indexes.topic(topic), backend.members()],
+    sources: () => [service(), indexes.topic(topic), backend.members(), ...numberSources(topic, parts)],
     isSmall: (isCached) => (service()?.instances.length ?? 0) <= FEW_INSTANCES && isCached(),
     // Try the lowercase name too, because a deleted service no longer has a stored name.
     index: (visible) => (visible.has(catalog.storedName(name)) || visible.has(topic.name) ? indexes.topic(topic) : 1),
@@ -61,7 +85,11 @@ export function selected(
 }
 
 function nodesOf(service: Service, { backend, catalog, indexes }: RouteParts): FrozenNodes {
-  const index = indexes.topic({ route: "health/service", name: foldedName(service.name) });
+  const name = foldedName(service.name);
+  const index = Math.max(
+    indexes.topic({ route: "health/service", name }),
+    indexes.topic({ route: "numbers/service", name }),
+  );
   const members = backend.members();
   const known = NODES.get(service);
   if (known?.index === index && known.members === members) return known.nodes;

@@ -113,6 +113,6 @@ export function viewCheck({ id, name, status, notes, output, type }: CheckState,
     ServiceTags: ofService?.instance.tags ?? [],
     Type: type,
     CreateIndex: entry?.instance.definedIndex ?? 1,
-    ModifyIndex: entry?.service.modifyIndex ?? 1,
+    ModifyIndex: entry?.modifyIndex ?? entry?.service.modifyIndex ?? 1,
   };
 }

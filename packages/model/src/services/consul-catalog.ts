@@ -27,7 +27,9 @@ export interface CatalogNode {
    * The Consul checks that belong to this node instead of a service. They are stored as an instance of
    * {@link NODE_CHECKS_SERVICE}.
    */
-  readonly checks?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
+  readonly checks?:
+    | { readonly service: Service; readonly instance: ServiceInstance; readonly modifyIndex?: number }
+    | undefined;
 }
 
 /** Escapes an id from Consul. Consul's ids may contain spaces, and dister's may not. */
@@ -100,6 +102,8 @@ export class CatalogNodes extends Nodes {
   readonly #members: () => readonly Member[];
   /** The instances of {@link NODE_CHECKS_SERVICE}, by the name of their node in lower case. */
   readonly #checks = new Map<string, readonly ServiceInstance[]>();
+  /** For each of those nodes, the index of the last change of its checks, or a later one from before the start. */
+  readonly #modifyIndexes = new Map<string, number>();
   readonly #stopListening: readonly (() => void)[];
   /** All nodes, until one of them changes. */
   #all: { readonly members: readonly Member[]; readonly nodes: FrozenNodes } | undefined;
@@ -115,7 +119,8 @@ export class CatalogNodes extends Nodes {
         this.#all = undefined;
       }),
       state.onChange((event) => {
-        if (event.type === "service" && event.name === NODE_CHECKS_SERVICE) this.#changeChecks(event.instances);
+        if (event.type === "service" && event.name === NODE_CHECKS_SERVICE)
+          this.#changeChecks(event.instances, event.service?.modifyIndex);
       }),
     ];
   }
@@ -133,7 +138,9 @@ export class CatalogNodes extends Nodes {
     // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
     const instance = this.#checks.get(key)?.findLast(({ agent }) => agent === undefined || agent === machine?.agent);
     const service = instance && this.#state.service(NODE_CHECKS_SERVICE);
-    return node && instance && service ? { ...node, checks: { service, instance } } : node;
+    return node && instance && service
+      ? { ...node, checks: { service, instance, modifyIndex: this.#modifyIndexes.get(key)! } }
+      : node;
   }
 
   /** Returns the nodes with these names as they are now. */
@@ -164,24 +171,29 @@ export class CatalogNodes extends Nodes {
   }
 
   #load(): void {
-    const instances = this.#state.service(NODE_CHECKS_SERVICE)?.instances ?? [];
+    const { instances = [], modifyIndex } = this.#state.service(NODE_CHECKS_SERVICE) ?? {};
     this.#checks.clear();
-    this.#changeChecks(instances.map((instance) => ({ id: instance.id, instance, previous: null })));
+    this.#modifyIndexes.clear();
+    this.#changeChecks(
+      instances.map((instance) => ({ id: instance.id, instance, previous: null })),
+      modifyIndex,
+    );
   }
 
-  #changeChecks(changes: readonly InstanceChange[]): void {
+  #changeChecks(changes: readonly InstanceChange[], modifyIndex = 1): void {
     this.#all = undefined;
     for (const { id, instance, previous } of changes) {
       if (previous !== null) this.#replaceChecks(nodeNameOf(previous).toLowerCase(), id, []);
       if (instance !== null) this.#replaceChecks(nodeNameOf(instance).toLowerCase(), id, [instance]);
+      if (instance !== null) this.#modifyIndexes.set(nodeNameOf(instance).toLowerCase(), modifyIndex);
     }
   }
 
   #replaceChecks(key: string, id: string, added: readonly ServiceInstance[]): void {
     const others = this.#checks.get(key)?.filter((one) => one.id !== id) ?? [];
     const instances = [...others, ...added].sort((a, b) => a.position - b.position);
-    if (instances.length === 0) this.#checks.delete(key);
-    else this.#checks.set(key, instances);
+    if (instances.length > 0) this.#checks.set(key, instances);
+    else for (const map of [this.#checks, this.#modifyIndexes]) map.delete(key);
   }
 }
 

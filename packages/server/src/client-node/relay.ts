@@ -122,12 +122,15 @@ export class Relay implements AgentLink {
     request: RelayedRequest,
     { needsLeader, attempts }: { needsLeader: boolean; attempts: Attempts },
   ): Promise<AdapterReply> {
-    const { forwarder, reads, credentials } = this.#parts;
+    const { servers, forwarder, reads, credentials } = this.#parts;
     const { method, url, secret, body, waitMs, signal } = request;
     const head = { method, url, secret, agent: await credentials(), needsLeader };
     const id = request.isCommand ? this.#requests.open() : undefined;
     const attempt = id && { id: id.id, earlier: attempts.unknown.map((one) => one.id).slice(-EARLIER_ATTEMPTS_MAX) };
-    const canMove = this.#canRepeat(request, server) && attempts.count++ < MOVES_MAX;
+    // A server of 0.6.0 knows no request ids, so it could apply its copy of a write late.
+    const canMove =
+      (id === undefined ? request.repeatUrl !== undefined : servers.isOfThisRelease(server)) &&
+      attempts.count++ < MOVES_MAX;
     if (id !== undefined) attempts.unknown.push(id);
     const timing = { waitMs, timeoutMs: waitMs + ATTEMPT_MS, canMove };
     const bytes = await forwarder.exchange(server, { ...head, attempt }, { body, signal, ...timing }).catch((error) => {

@@ -7,7 +7,7 @@ import {
   nodeNameOf,
   SERVERS_SERVICE,
 } from "@dister/model/consul-catalog";
-import { hasConsulWeight, inConsulUnit, isAdvertised } from "@dister/model/services";
+import { isAdvertised } from "@dister/model/services";
 import { type ChangeEvent, type Member, ROLE, type Service, type ServiceInstance } from "@dister/types";
 import type { BackendState, InstanceChange, ServiceChange } from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
@@ -15,6 +15,7 @@ import type { Catalog } from "../calls/catalog.ts";
 import type { TopicSource, Topics } from "../calls/topics.ts";
 import { type Entry, STATUSES } from "../definitions/checks.ts";
 import { CheckViews, viewNode, viewService } from "./views.ts";
+import { WeightUnits } from "./weight-units.ts";
 
 /** A change of more instances than this always counts as visible, without comparing them. */
 const COMPARED_INSTANCES_MAX = 100;
@@ -32,8 +33,7 @@ type ShownCheck = ReturnType<CheckViews["ofEntry"]>[number];
 export class CatalogChanges implements TopicSource {
   readonly #state: BackendState;
   readonly #catalog: Catalog;
-  /** For each service that has weights in Consul's unit, the number of those instances. */
-  readonly #consulWeightCounts = new Map<string, number>();
+  readonly #units = new WeightUnits();
   #members: readonly Member[] = [];
 
   constructor(state: BackendState, catalog: Catalog) {
@@ -44,11 +44,7 @@ export class CatalogChanges implements TopicSource {
 
   reset(): void {
     this.#members = this.#state.appliedMembers();
-    this.#consulWeightCounts.clear();
-    for (const { name, instances } of this.#state.services()) {
-      const count = instances.filter(hasConsulWeight).length;
-      if (count > 0) this.#consulWeightCounts.set(name, count);
-    }
+    this.#units.reset(this.#state.services());
   }
 
   changed(event: ChangeEvent, topics: Topics): void {
@@ -109,7 +105,9 @@ export class CatalogChanges implements TopicSource {
       isTooLarge: instances.length > COMPARED_INSTANCES_MAX,
     };
     for (const one of instances) addInstanceChange(one, comparison, topics);
-    if (comparison.isRedefined) this.#countConsulWeights(change, topics);
+    const converted = comparison.isRedefined ? this.#units.changed(change) : [];
+    if (converted.length > 0) addService(name, topics);
+    for (const node of converted) topics.add("catalog/node", node);
   }
 
   /** A service can hide another one whose name differs only in case, or the built-in service of the servers. */
@@ -118,21 +116,6 @@ export class CatalogChanges implements TopicSource {
     topics.add("health/checks", foldedName(name));
     if (name !== SERVERS_SERVICE) return;
     for (const member of this.#catalog.nodes.servers().instances) topics.add("catalog/node", nodeKeyOf(member));
-  }
-
-  /** The other weights of a service are shown in Consul's unit while it has one weight in that unit. */
-  #countConsulWeights({ name, instances }: ServiceChange, topics: Topics): void {
-    const has = (instance: ServiceInstance | null): number => Number(instance !== null && hasConsulWeight(instance));
-    const before = this.#consulWeightCounts.get(name) ?? 0;
-    const count = instances.reduce((sum, { instance, previous }) => sum + has(instance) - has(previous), before);
-    if (count === 0) this.#consulWeightCounts.delete(name);
-    else this.#consulWeightCounts.set(name, count);
-    if (Math.sign(count) === Math.sign(before)) return;
-    for (const instance of this.#state.service(name)?.instances ?? []) {
-      if (hasConsulWeight(instance) || inConsulUnit(instance.weight) === instance.weight) continue;
-      addService(name, topics);
-      topics.add("catalog/node", nodeKeyOf(instance));
-    }
   }
 
   /** The id, the address, or the metadata of a node has changed. @param isRenamed - true if checks can show another name for it. */

@@ -83,7 +83,7 @@ it("in a large fleet, a machine at rest sends only heartbeats, and its results r
   await cluster.bootstrap(3);
   await plantFleet(cluster.leader!.node, 750);
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
-  await until(() => client.node.servers.length === 3, "all connections");
+  await ready(client);
   const afterHeartbeats = async (count: number): Promise<number[]> => {
     const wanted = (await callCount(client, "client.heartbeat")) + count;
     await until(async () => (await callCount(client, "client.heartbeat")) >= wanted, "further heartbeats");

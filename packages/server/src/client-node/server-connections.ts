@@ -1,9 +1,11 @@
-import { withJitter } from "@dister/model/scheduling";
 import type { Clock, NodeId, PeerAddress, Rng, Transport } from "@dister/types";
 import type { Heartbeat } from "./heartbeat.ts";
 
-/** For each machine of the fleet, a node rests this many milliseconds between two connections. That is about two handshakes of a server. */
-const REST_MS_PER_MACHINE = 10;
+/**
+ * The longest rest before the second connection, and before each further one, in milliseconds for each machine of the fleet. The whole
+ * fleet thus makes at most 50 handshakes a second for a second way, and fewer beyond that.
+ */
+const REST_MS_PER_MACHINE = { second: 20, further: 60 };
 /** The longest rest while no server answers, in milliseconds. In that time, a new connection must lead to a heartbeat. */
 const TRIAL_MS = 3_000;
 
@@ -14,38 +16,42 @@ interface ServerConnectionsParts {
   /** A function, because the heartbeat is created later. */
   readonly heartbeat: () => Pick<Heartbeat, "isFresh" | "machineCount">;
   readonly clock: Pick<Clock, "nowMs">;
-  readonly rng: Rng;
+  readonly rng: Pick<Rng, "next">;
 }
 
 /**
  * Stands between the peer directory of a client node and its transport. The node connects to every server, so that it needs no
- * handshake when one falls silent. After each new connection, it rests for a time that grows with the fleet. After an outage, every
- * machine thus has one server before the first has all.
+ * handshake when one falls silent. After it has gained or lost a connection, it rests for a random time that grows with the fleet.
+ * So neither the restart of a server nor the end of an outage makes all machines shake hands at once, unless they have no server.
  */
 export class ServerConnections implements Connections {
   readonly #parts: ServerConnectionsParts;
-  /** When each connected server was first seen to be connected. */
-  readonly #upSinceMs = new Map<NodeId, number>();
-  readonly #restMsPerMachine: number;
+  readonly #connected = new Set<NodeId>();
+  /** When a connection was last seen to have opened or closed. */
+  #changedMs = 0;
+  /** The part of the longest rest that this node takes. */
+  readonly #share: number;
 
   constructor(parts: ServerConnectionsParts) {
     this.#parts = parts;
-    this.#restMsPerMachine = withJitter(REST_MS_PER_MACHINE, parts.rng);
+    this.#share = parts.rng.next();
   }
 
   /** True while the node dials no further server. */
   get isResting(): boolean {
     const { isFresh, machineCount = 0 } = this.#parts.heartbeat();
-    const restMs = Math.min(machineCount * this.#restMsPerMachine, isFresh ? Number.POSITIVE_INFINITY : TRIAL_MS);
-    const nowMs = this.#parts.clock.nowMs();
-    return this.#upSinceMs.values().some((sinceMs) => nowMs - sinceMs < restMs);
+    if (this.#connected.size === 0) return false;
+    const longestMs = machineCount * REST_MS_PER_MACHINE[this.#connected.size === 1 ? "second" : "further"];
+    const restMs = isFresh ? this.#share * longestMs : Math.min(longestMs, TRIAL_MS);
+    return this.#parts.clock.nowMs() - this.#changedMs < restMs;
   }
 
   isUp(id: NodeId): boolean {
     const { transport, clock } = this.#parts;
     const isUp = transport.isUp(id);
-    if (!isUp) this.#upSinceMs.delete(id);
-    else if (!this.#upSinceMs.has(id)) this.#upSinceMs.set(id, clock.nowMs());
+    if (isUp !== this.#connected.has(id)) this.#changedMs = clock.nowMs();
+    if (isUp) this.#connected.add(id);
+    else this.#connected.delete(id);
     return isUp;
   }
 
@@ -56,7 +62,7 @@ export class ServerConnections implements Connections {
   }
 
   removePeer(id: NodeId): void {
-    this.#upSinceMs.delete(id);
+    this.#connected.delete(id);
     this.#parts.transport.removePeer(id);
   }
 }

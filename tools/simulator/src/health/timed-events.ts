@@ -13,7 +13,7 @@ const POLL_MS = 200;
 /** The time in which a port leaves the answers: if it refuses connections after its node has stopped, and if its machine is gone. */
 const REFUSING_MS = 1_000;
 const VANISHED_MS = 4_000;
-/** In a large cluster, a node asks only this rarely who runs at the address of a server that it knows. */
+/** In a large fleet, a node asks only this rarely who runs at the address of a server that it knows. */
 const FOLLOWING_MS = 120_000;
 
 /** Shuts a machine down as systemd does, and starts it again. Its programs can end after the node, and start long after it. */

@@ -56,3 +56,37 @@ it("the items that a node does not fetch count toward its account, and yield to 
   new Holding(accounts, () => undefined).set("replyBytes", "two", replyBytes.total);
   await expect(ask(bench, {})).rejects.toThrow("its account is full");
 });
+
+it("a storm of changes costs a bounded number of replies, and its last change reaches all within a second", async () => {
+  const bench = await Bench.start();
+  const { subscriptions } = bench.servers["S"]!;
+  const seen = namesOf(300).map(() => "");
+  let replyCount = 0;
+  const follow = async (at: number): Promise<never> => {
+    const { signal } = new AbortController();
+    const call = async (body: object): Promise<SubscriptionReply> => {
+      const bytes = Buffer.from(JSON.stringify({ id: 1, logId: 0, ...body }));
+      return JSON.parse(String(await subscriptions.handle(bytes, { ip: "192.0.2.1" }, signal)));
+    };
+    await call({ open: { ...OPEN, subscriber: String(at) }, ask: { remove: [], add: ["key hot"], minLogId: 0 } });
+    for (;;) {
+      for (const item of (await call({})).items) seen[at] = (item as { record: { value: string } }).record.value;
+      replyCount++;
+    }
+  };
+  for (const at of seen.keys()) void follow(at);
+  const change = async (value: string, thenMs: number): Promise<void> => {
+    await bench.put("hot", value);
+    await bench.clock.pass(thenMs, 1);
+  };
+  await bench.clock.pass(10, 1);
+  for (const value of namesOf(4)) {
+    await change(value, 10);
+    expect(new Set(seen)).toEqual(new Set([value]));
+  }
+  for (const value of namesOf(100)) await change(value, 40);
+  await change("last", 1_000);
+  expect(new Set(seen)).toEqual(new Set(["last"]));
+  // The savings of four seconds, and five seconds of storm. A reply for each change would be 31,500.
+  expect(replyCount).toBeLessThan(9.1 * 400);
+});

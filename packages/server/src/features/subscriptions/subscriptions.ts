@@ -10,6 +10,7 @@ import {
 } from "@dister/types";
 import { ROUTES } from "@dister/types/internal";
 import { parseOrThrow } from "@dister/types/internal/schemas";
+import { sleep } from "@dister/types/internal/timers";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import { compiled } from "../../dispatch/compiled.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
@@ -22,6 +23,7 @@ import {
   targetsOf,
 } from "../../peers/subscription-messages.ts";
 import type { ListedTarget } from "../watches/subscribers.ts";
+import { ReplyBudget } from "./reply-budget.ts";
 import { ended, ServedSubscription, type SubscriptionParts } from "./served-subscription.ts";
 import { instancesOf, itemOf } from "./target-items.ts";
 import { RecordTexts } from "./unsent-items.ts";
@@ -31,6 +33,8 @@ const TICK_MS = 1_000;
 /** How much is sent in one turn of the event loop. The writes to the sockets follow in that turn, and cost more than the replies. */
 const TURN_REPLIES = 64;
 const TURN_BYTES = 512 * 1024;
+/** The pause after the budget of replies has run out, in milliseconds. */
+const BUDGET_PAUSE_MS = 20;
 
 interface SubscriptionsParts {
   readonly state: SubscriptionParts["state"] & Pick<StateReader, "onChange" | "onReset">;
@@ -57,6 +61,7 @@ export class Subscriptions {
   readonly #all = new Map<ServedSubscription, () => void>();
   /** The subscriptions whose waiting calls are to be answered. */
   readonly #due = new Set<ServedSubscription>();
+  readonly #budget = new ReplyBudget();
   #isAnswering = false;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -178,12 +183,16 @@ export class Subscriptions {
   }
 
   async #answerDue(): Promise<void> {
+    const { scheduler, clock } = this.#parts;
     this.#isAnswering = true;
-    while (this.#due.size > 0) {
-      await this.#parts.scheduler.next(this);
+    while (this.#due.size > 0 && !this.#isStopped) {
+      await scheduler.next(this);
+      const count = Math.min(TURN_REPLIES, this.#budget.available(clock.nowMs(), this.#all.size));
+      if (count === 0) await sleep(clock, BUDGET_PAUSE_MS);
       let bytes = 0;
-      for (const subscription of this.#due.values().take(TURN_REPLIES)) {
+      for (const subscription of this.#due.values().take(count)) {
         this.#due.delete(subscription);
+        this.#budget.spend();
         bytes += subscription.answer();
         if (bytes >= TURN_BYTES) break;
       }

@@ -273,20 +273,20 @@ async function openCertificates(config: Config, name: string, outputs: Outputs, 
 }
 
 function renewedNode(node: RunningNode["node"], reload: () => Promise<void>): RenewedNode {
-  const common = { isReady: () => node.notReady === undefined, reload };
   if (node instanceof ClientNode) {
     const servers = () => node.usableServers.map(({ ip, ports }) => knownServer({ host: ip, ports }));
-    return { ...common, servers, isRefused: () => node.discovery.isRefused };
+    return { isReady: () => node.notReady === undefined, reload, servers, isRefused: () => node.discovery.isRefused };
   }
   const { self, state } = node.components;
   const others = () =>
     node.status?.membership.members.filter(({ id, role }) => id !== self.id && role === ROLE.server) ?? [];
   return {
-    ...common,
+    isReady: () => node.isWorking,
+    reload,
     servers: () => others().map(({ address }) => knownServer(address)),
     member: {
       isRemoved: () => node.isRemoved,
-      isLeader: () => node.notReady === undefined && node.status?.role === "leader",
+      isLeader: () => node.isWorking && node.status?.role === "leader",
       authority: () => state.access().authority,
       setAuthority: (authority) => node.write({ type: "authoritySet", authority }),
     },

@@ -1,11 +1,7 @@
 import type { Clock, NodeId, PeerAddress, Rng, Transport } from "@dister/types";
+import { REST_MS_PER_MACHINE } from "../peers/client-messages.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 
-/**
- * The longest rest before the second connection, and before each further one, in milliseconds for each machine of the fleet. The whole
- * fleet thus makes at most 50 handshakes a second for a second way, and fewer beyond that.
- */
-const REST_MS_PER_MACHINE = { second: 20, further: 60 };
 /** The longest rest while no server answers, in milliseconds. In that time, a new connection must lead to a heartbeat. */
 const TRIAL_MS = 3_000;
 

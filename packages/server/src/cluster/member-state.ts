@@ -8,6 +8,8 @@ interface ClusterServices {
   readonly raft: RaftNode<CommandOutcome>;
   readonly membership: MembershipManager;
   readonly isUp: (peer: NodeId) => boolean;
+  /** Says which client nodes a restarted server still waits for. */
+  readonly fleetReason: () => string | undefined;
 }
 
 /**
@@ -64,12 +66,17 @@ export class MemberState<More extends object = object> {
     return this.#services?.raft.freshness() ?? { ageMs: Number.POSITIVE_INFINITY, isStale: true, isBehind: true };
   }
 
-  /** Why this node is not ready; undefined if it is. A server is ready only when it votes, so that the next one can be stopped. */
-  get notReady(): string | undefined {
+  /** Why this node is no working member; undefined if it is one. A server must vote for that. */
+  get notWorking(): string | undefined {
     if (this.#services === null) return this.#waitingFor();
     if (this.isRemoved) return REMOVED_REASON;
     const { raft, isUp, membership } = this.#services;
     return membership.removal.leftBehindReason ?? notReadyReason(raft, isUp) ?? membership.withoutVoteReason;
+  }
+
+  /** Why this node is not ready; undefined if it is. A server is ready only when the next one can be stopped. */
+  get notReady(): string | undefined {
+    return this.notWorking ?? this.#services!.fleetReason();
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type NodeProblem,
   type ObservedAddress,
   RAFT_ROLE,
+  ROLE,
 } from "@dister/types";
 import { type Backend, drawHexId, stateVersionOf, voterIds } from "@dister/types/internal";
 import { checkNoSurplus, checkNumber } from "@dister/types/internal/arguments";
@@ -31,6 +32,7 @@ import { TransferTarget } from "../cluster/membership/transfer-target.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
 import { leaderView } from "../features/admin/members-report.ts";
+import { fleetReturnReason } from "../features/client-nodes/fleet-return.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import { fullestOwners } from "../features/owners/fullest-owners.ts";
@@ -355,6 +357,11 @@ export class MemberNode {
     return this.#stopping ? "stopping" : this.#member.notReady;
   }
 
+  /** True if the node is ready, or waits only for its client nodes to connect again. */
+  get isWorking(): boolean {
+    return !this.#stopping && this.#member.notWorking === undefined;
+  }
+
   /** Records what another node has sent about itself, and the address from which it has connected. */
   observe(info: NodeInfo, address?: ObservedAddress): void {
     checkObserved(info, address);
@@ -398,6 +405,7 @@ export class MemberNode {
         onFatal: (error) => this.#options.onFatal(error),
       },
     );
+    const fleetReason = this.#fleetReason(raft);
     // Replay the committed log first, because the checkpoint can be far older than what this node has already served. A failure
     // stops the node through `onFatal`.
     await raft.whenApplied(raft.status().commitIndex).catch(() => undefined);
@@ -434,11 +442,29 @@ export class MemberNode {
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
     const tasks = [membership, health, comparison, leading];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
-    this.#member.enter({ raft, membership, isUp, gateway, health, leases, leading, settled, tasks });
+    this.#member.enter({ raft, membership, isUp, fleetReason, gateway, health, leases, leading, settled, tasks });
     for (const task of tasks) task.start();
     if (!this.#stopping) this.#api.agents.start();
     // Report the status once more, because this node may have been elected before the tasks existed.
     this.#onStatus(raft.status());
+  }
+
+  /** Call this when Raft has just started, and still has its stored term. */
+  #fleetReason(raft: RaftNode<CommandOutcome>): () => string | undefined {
+    const { clock, host, state, self } = this.components;
+    const clientNodes = host?.clientNodes;
+    if (clientNodes === undefined || self.info().role !== ROLE.server) return () => undefined;
+    const startMs = clock.nowMs();
+    const startTerm = raft.status().term;
+    return () => {
+      const { term, membership } = raft.status();
+      return fleetReturnReason({
+        isSameTerm: term === startTerm,
+        sinceStartMs: clock.nowMs() - startMs,
+        connectedCount: clientNodes().count,
+        clientCount: state.machineCount() - membership.members.length,
+      });
+    };
   }
 
   #onStatus(status: CoreStatus): void {

@@ -30,6 +30,12 @@ export const HEARTBEAT_HOLD_MS_MAX = 1_800;
  */
 export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
 
+/**
+ * The longest rest of a client node before its second connection, and before each further one, in milliseconds for each machine of the fleet. The whole
+ * fleet thus makes at most 50 handshakes a second for a second way, and fewer beyond that.
+ */
+export const REST_MS_PER_MACHINE = { second: 20, further: 60 };
+
 /** How many heartbeats an agent sends at least per TTL of its lease. Two in a row can be lost without ending the lease. */
 export const HEARTBEATS_PER_LEASE = 4;
 

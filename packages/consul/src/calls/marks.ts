@@ -1,6 +1,6 @@
 import { prefixIncludes } from "@dister/model/keys";
 
-/** Between this many names of deleted things, and twice as many, are remembered. */
+/** At least this many names of deleted things are remembered. */
 const DELETED_MIN = 5_000;
 
 /**
@@ -12,7 +12,8 @@ export class Marks {
   readonly #indexes = new Map<string, number>();
   readonly #exists: (name: string) => boolean;
   #floor: number;
-  #sizeMax = 2 * DELETED_MIN;
+  /** The changes until the next search for deleted things. The size would not do, because deleting a marked thing does not raise it. */
+  #untilSearch = 2 * DELETED_MIN;
 
   constructor(floor: number, exists: (name: string) => boolean = () => false) {
     this.#floor = floor;
@@ -21,14 +22,8 @@ export class Marks {
 
   set(name: string, index: number): void {
     this.#indexes.delete(name);
-    if (this.#indexes.set(name, index).size <= this.#sizeMax) return;
-    // Drop many names at once. Each rise of the floor ends some queries with a new index but no change, so it should be rare.
-    const deleted = [...this.#indexes].filter(([one]) => !this.#exists(one));
-    for (const [oldest, floor] of deleted.slice(0, -DELETED_MIN)) {
-      this.#indexes.delete(oldest);
-      this.#floor = Math.max(this.#floor, floor);
-    }
-    this.#sizeMax = this.#indexes.size + DELETED_MIN;
+    this.#indexes.set(name, index);
+    if (--this.#untilSearch === 0) this.#forgetDeleted();
   }
 
   /**
@@ -48,5 +43,15 @@ export class Marks {
     let newest = this.#floor;
     for (const [name, index] of this.#indexes) if (index > newest && prefixIncludes(prefix, name)) newest = index;
     return newest;
+  }
+
+  #forgetDeleted(): void {
+    const deleted = [...this.#indexes].filter(([name]) => !this.#exists(name));
+    // Drop many names at once. Each rise of the floor ends some queries with a new index but no change, so it should be rare.
+    for (const [oldest, floor] of deleted.length < 2 * DELETED_MIN ? [] : deleted.slice(0, -DELETED_MIN)) {
+      this.#indexes.delete(oldest);
+      this.#floor = Math.max(this.#floor, floor);
+    }
+    this.#untilSearch = Math.max(DELETED_MIN, Math.floor(this.#indexes.size / 4));
   }
 }

@@ -75,3 +75,19 @@ it("a new node that knows of a second cluster waits a while for its server, and 
   clock.advance(3_000);
   expect(servers.cluster).toBe(OWN);
 });
+
+it("when all servers have failed, the last failure comes last, even that of the preferred server", () => {
+  const clock = new ManualClock();
+  const found = ["A", "B", "C"].map((id) => ({ ...server(OWN), info: nodeInfo({ id, cluster: OWN }) }));
+  const directory = { formed: () => found, all: () => found, get: () => undefined };
+  const discovery = { refusal: null, isBusy: false, isRemoved: false };
+  const parts = { directory, discovery, peers: peersOver({}), clock, logger: NO_LOGGER };
+  const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => undefined });
+  for (const id of ["B", "C", "A"]) {
+    clock.advance(100);
+    servers.avoid(id);
+  }
+  expect(servers.ranked("key", "A")).toEqual(["B", "C", "A"]);
+  clock.advance(2_000);
+  expect(servers.ranked("key", "A")[0]).toBe("A");
+});

@@ -186,18 +186,20 @@ export class Servers {
   }
 
   /**
-   * Connected servers in order of preference for a key; recently failed ones come last, but before silent ones.
+   * Connected servers in order of preference for a key; then come those that have failed recently, in that order, and then silent ones.
    * @param preferred - ranked first if connected.
    */
   ranked(key: string, preferred: NodeId | null = null): NodeId[] {
     const nowMs = this.#clock.nowMs();
     const ids = rankByKey(key, this.connected, ({ id }) => id).map(({ id }) => id);
-    const penalty = (id: NodeId): number => {
-      if (this.#silence.isSilent(id)) return 3;
-      if ((this.#avoidUntilMs.get(id) ?? 0) > nowMs) return 2;
-      return id === preferred ? 0 : 1;
-    };
-    return ids.sort((a, b) => penalty(a) - penalty(b)); // The sort is stable and keeps the order by key.
+    const usableMs = (id: NodeId): number => Math.max(nowMs, this.#avoidUntilMs.get(id) ?? nowMs);
+    // The sort is stable and keeps the order by key.
+    return ids.sort(
+      (a, b) =>
+        Number(this.#silence.isSilent(a)) - Number(this.#silence.isSilent(b)) ||
+        usableMs(a) - usableMs(b) ||
+        Number(b === preferred) - Number(a === preferred),
+    );
   }
 
   /** Ranks a failed server last for a while. */

@@ -283,7 +283,16 @@ export class Bench {
     if (this.isFailing || !this.reachable.includes(to)) throw NO_SERVER;
     const { logId, machineCount } = this;
     const rulesLogId = this.#rulesLogId;
-    return { leader: "S", logId, rulesLogId, hasTokens: true, confirmedMs: 0, agent: null, machineCount };
+    return {
+      leader: "S",
+      logId,
+      rulesLogId,
+      hasTokens: true,
+      memberIds: ["S", "T"],
+      confirmedMs: 0,
+      agent: null,
+      machineCount,
+    };
   }
 
   #travel({ id }: SubscriptionCall, closed: AbortSignal): Promise<void> {

@@ -114,3 +114,17 @@ it("after 50 client nodes have come and gone, heartbeats count the one machine t
   await until(() => heartbeats.mock.settledResults.at(-2)?.value?.machineCount === 1, "a count of one machine");
   expect(cluster.leader!.state.machines()).toHaveLength(51);
 });
+
+it("a machine goes back to its server after the restart of that server", { tags: "slow" }, async () => {
+  cluster = new MemoryCluster();
+  const servers = await cluster.bootstrap(3);
+  const [client] = await startMachines([9]);
+  const followed = (): string | null => client!.node.operations.view.client.following;
+  await until(() => client!.node.servers.length === 3, "all connections");
+  const home = servers.find(({ id }) => id === followed())!;
+  await home.stop();
+  const count = await callCount(client!, "client.heartbeat");
+  await until(async () => (await callCount(client!, "client.heartbeat")) > count + 1, "heartbeats at another server");
+  await cluster.start(servers.indexOf(home) + 1, { peers: [1, 2, 3] });
+  await until(() => followed() === home.id, "the first server");
+});

@@ -6,6 +6,7 @@ import type { Agent } from "../features/agents/agent.ts";
 import { boundedReport } from "../features/problems/problem-list.ts";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply, heartbeatPeriodMs } from "../peers/client-messages.ts";
 import { PEER_CALLS } from "../peers/peer-calls.ts";
+import { HomeServer } from "./home-server.ts";
 import type { Servers } from "./servers.ts";
 
 /** The range of the pause between two attempts to find a server, in milliseconds. It is a tenth of the time without one. */
@@ -24,6 +25,8 @@ const ROUTINE = { machines: 25, factorMax: 30 };
 const SLACK_MS = 250;
 /** How long after the loss of its server a node expects another server to answer, in milliseconds. */
 const FAILOVER_MS = 1_000;
+/** How long a node waits for the answer of its former server, in milliseconds. The followed one gets no heartbeat meanwhile. */
+const RETURN_MS = 500;
 
 export interface HeartbeatParts {
   readonly servers: Pick<Servers, "stopped" | "ranked" | "call" | "avoid">;
@@ -54,6 +57,7 @@ export interface HeartbeatParts {
  */
 export class Heartbeat {
   readonly #parts: HeartbeatParts;
+  readonly #home = new HomeServer();
   #following: NodeId | null = null;
   /** The last reply of any server. It is always set while a server is followed. */
   #last: HeartbeatReply | undefined;
@@ -189,6 +193,8 @@ export class Heartbeat {
     const { servers, clock, rng } = this.#parts;
     let failureCount = 0;
     while (!servers.stopped) {
+      const home = this.#home.takeTurn(this.#following, () => servers.ranked(this.#parts.self));
+      if (home !== undefined) await this.#beat(home).catch(() => undefined);
       const server = this.#following ?? servers.ranked(this.#parts.self)[0];
       try {
         if (server !== undefined) await this.#beat(server);
@@ -214,12 +220,13 @@ export class Heartbeat {
     const sentMs = clock.nowMs();
     const problems = boundedReport(this.#parts.problems());
     const agent = this.#parts.agent.heartbeat();
-    const waits = this.isFresh;
+    const isReturn = this.#following !== null && this.#following !== server;
+    const waits = this.isFresh && !isReturn;
     const waitMs = waits ? heartbeatPeriodMs(agent?.leaseMs) + SLACK_MS : 0;
-    const timing = { waitMs, timeoutMs: this.#timeoutMs(agent?.leaseMs), canMove: true };
+    const timing = { waitMs, timeoutMs: isReturn ? RETURN_MS : this.#timeoutMs(agent?.leaseMs), canMove: true };
     const reply = await servers.call(server, "client.heartbeat", { waits, agent, problems }, timing);
-    if (!this.isFresh) this.#firstLogId = reply.logId;
-    if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });
+    if (!this.isFresh || isReturn) this.#firstLogId = reply.logId;
+    if (this.#following !== server) logger.info("following a server", { server, logId: reply.logId });
     this.#endFailover();
     this.#following = server;
     this.#last = reply;
@@ -241,6 +248,7 @@ export class Heartbeat {
     if (this.#following === null) return;
     const { clock, logger, onChange } = this.#parts;
     logger.warn("following no server", { reason });
+    this.#home.lost(this.#following, (id) => this.isMember(id));
     this.#following = null;
     this.#lostMs = clock.nowMs();
     this.#startFailover();

@@ -19,7 +19,7 @@ import { poll, within } from "./waits.ts";
 const MACHINES_PER_HOST = 500;
 const JOINS_AT_ONCE = 16;
 /** A growing fleet boots this many machines at a time. Only a bad day boots all at once. */
-const BOOTS_AT_ONCE = { light: 100, real: 25 };
+const BOOTS_AT_ONCE = { light: 40, real: 25 };
 const STEP_MS = 120_000;
 const NAMED_MAX = 5;
 

@@ -25,6 +25,8 @@ export interface DnsComponents {
   readonly clock?: Clock;
   /** Resolves the host names of instances. Without it, such a host is answered with a CNAME, and only if no host has an address. */
   readonly lookup?: NameLookup;
+  /** Returns the zone whose instances the askers on this machine get first. It can change while the server runs. Default: none. */
+  readonly preferredZone?: () => string | undefined;
   /** Called when a limit truncates or drops a query, or closes a connection. */
   readonly onLimit?: (limit: DnsLimit) => void;
   /** Called for each reply, with the name of its response code, such as `NXDOMAIN`. */

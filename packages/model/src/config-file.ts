@@ -47,10 +47,15 @@ export function isTree(value: unknown): value is ConfigTree {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** Whether the default of a key has keys of its own, as `Ports` has. The names in `Meta` are the user's. */
+export function isSection(fallback: unknown): fallback is ConfigTree {
+  return isTree(fallback) && Object.keys(fallback).length > 0;
+}
+
 function mergeFile(into: ConfigTree, from: ConfigTree, known: ConfigTree, path: string): void {
   for (const [name, value] of Object.entries(from)) {
     const key = keyOf(name, known, path);
-    if (isTree(known[key]) && isTree(value)) {
+    if (isSection(known[key]) && isTree(value)) {
       const inner: ConfigTree = {};
       into[key] = inner;
       mergeFile(inner, value, known[key], `${path}${key}.`);
@@ -66,7 +71,7 @@ export function setByPath(into: ConfigTree, path: readonly string[], text: strin
   for (const name of path) {
     const key = keyOf(name, known, "");
     const fallback = known[key];
-    if (!isTree(fallback)) return setText(tree, key, text, fallback);
+    if (!isSection(fallback)) return setText(tree, key, text, fallback);
     tree[key] ??= {};
     tree = tree[key] as ConfigTree;
     known = fallback;
@@ -91,5 +96,13 @@ function fromText(text: string, fallback: unknown): unknown {
       .map((item) => item.trim())
       .filter((item) => item !== "");
   }
-  return text;
+  return isTree(fallback) && !isSection(fallback) ? pairsFromText(text) : text;
+}
+
+/** Reads `zone=east,rack=4`. Returns any other text as it is, which the schema then refuses. */
+function pairsFromText(text: string): unknown {
+  const pairs = text.split(",").map((pair) => /^([^=]+)=(.*)$/s.exec(pair.trim()));
+  return pairs.every((pair) => pair !== null)
+    ? Object.fromEntries(pairs.map(([, name, value]) => [name, value]))
+    : text;
 }

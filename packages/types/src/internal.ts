@@ -161,6 +161,7 @@ export {
   type MachineMode,
   type PublicMachine,
 } from "./machines/records.ts";
+export { isZoneName, ZONE_NAME_RULE } from "./machines/zone-name.ts";
 export type { Consistency, PageQuery } from "./schema/query.ts";
 export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
 export type { CheckConfig } from "./services/check-schema.ts";

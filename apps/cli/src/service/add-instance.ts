@@ -27,7 +27,7 @@ export const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) 
 
 const DEFAULT_WEIGHT = 100;
 /** The fields of a stored instance or check that a node sets by itself. */
-const OF_THE_NODE = ["id", "member", "inUse", "state", "lastResort", "since", "loopback", "revision"];
+const OF_THE_NODE = ["id", "member", "inUse", "state", "lastResort", "since", "zone", "loopback", "revision"];
 
 export interface AddRequest {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve, sep } from "node:path";
-import { type ConfigTree, isTree, keyOf, parseConfigFile, setByPath } from "@dister/model/config-file";
+import { type ConfigTree, isSection, keyOf, parseConfigFile, setByPath } from "@dister/model/config-file";
 import { type Config, DisterError, ROLE } from "@dister/types";
 import { accepts, checkNoSurplus, checkObject, invalidArgument, nearest } from "@dister/types/internal/arguments";
 import { assertPrivatePath } from "@dister/types/internal/files";
@@ -73,7 +73,7 @@ const VARIABLES: readonly string[] = variableNames(CONFIG_DEFAULTS, PREFIX);
 /** All flags that set a key, in lower case. */
 export const CONFIG_FLAGS: readonly string[] = [
   ...Object.entries(CONFIG_DEFAULTS)
-    .filter(([, value]) => typeof value !== "object" || Array.isArray(value))
+    .filter(([, value]) => !isSection(value))
     .map(([key]) => key.toLowerCase()),
   ...SHORT_FLAGS.keys(),
 ];
@@ -195,7 +195,7 @@ function keyPathOf(variable: string): string[] | undefined {
 function variableNames(tree: ConfigTree, prefix: string): string[] {
   return Object.entries(tree).flatMap(([key, value]) => {
     const name = `${prefix}${key.toUpperCase()}`;
-    return isTree(value) ? variableNames(value, `${name}_`) : [name];
+    return isSection(value) ? variableNames(value, `${name}_`) : [name];
   });
 }
 
@@ -240,6 +240,8 @@ export function assertPossible(config: Config): void {
     );
   }
   assertBackupsApart(config);
+  // The files of `Agent.directory` can name the zone too. They are read when the node starts.
+  if (config.Agent.directory === "") assertHasZone(config, {});
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError(
@@ -247,6 +249,18 @@ export function assertPossible(config: Config): void {
     { key: "Peers", got: "nothing with Role client", allowed },
     { message: "a client node needs a server to connect to. List at least one server in Peers, or set Scan" },
   );
+}
+
+/**
+ * @param fromFiles - the metadata in the files of `Agent.directory`.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the node is to prefer a zone, and has none.
+ */
+export function assertHasZone({ PreferZone, Meta }: Config, fromFiles: Config["Meta"]): void {
+  if (!PreferZone || (Meta["zone"] ?? fromFiles["zone"]) !== undefined) return;
+  const message =
+    'PreferZone is set, but this machine has no zone. Add "Meta": { "zone": "NAME" }, or remove PreferZone';
+  const details = { key: "PreferZone", got: "true without a zone", allowed: "a zone in Meta" };
+  throw new DisterError("DISTER_ERR_CONFIG", details, { message });
 }
 
 /** Refuses backups inside the data directory, because a reset would move or delete them together with the data. */

@@ -66,7 +66,7 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
     agents.adapter = undefined;
     (await loaded)?.stop();
   });
-  if (Dns.port > 0) await openDns(node, backend, parts);
+  if (Dns.port > 0) await openDns({ metrics, agent: agents.own }, backend, parts);
   if (Consul.port === 0 && Dns.port === 0) return;
   const running = new AbortController();
   closers.push(() => running.abort());
@@ -124,14 +124,20 @@ export function daemonOf(agent: ClientNode["agent"], { reloadCertificates, onLef
   };
 }
 
-async function openDns({ metrics }: MemberNode | ClientNode, backend: DnsBackend, parts: AdapterParts): Promise<void> {
+async function openDns(
+  { metrics, agent }: Pick<ClientNode, "metrics" | "agent">,
+  backend: DnsBackend,
+  parts: AdapterParts,
+): Promise<void> {
   const { Dns, Datacenter: datacenter } = parts.config;
   const { DnsServer } = await import("@dister/dns");
   const onLimit = (limit: string): void => metrics.dnsLimited(limit);
   const onAnswer = metrics.dnsAnswered.bind(metrics);
   const { lookup: systemLookup } = await import("node:dns/promises");
   const lookup = (name: string) => systemLookup(name, { all: true });
-  await open("Dns", new DnsServer({ ...parts, backend, lookup, onLimit, onAnswer }, { ...Dns, datacenter }), parts);
+  const preferredZone = (): string | undefined => agent.preferredZone;
+  const components = { ...parts, backend, lookup, onLimit, onAnswer, preferredZone };
+  await open("Dns", new DnsServer(components, { ...Dns, datacenter }), parts);
 }
 
 async function open(

@@ -328,10 +328,17 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
   });
 }
 
-function agentOptions({ Agent, SavePath }: Config): AgentOptions {
+function agentOptions({ Agent, SavePath, Meta, PreferZone }: Config): AgentOptions {
   const directory = { isSet: Agent.directory !== "", read: () => readServiceFiles(Agent.directory) };
   const place = agentPlace(dataDirectories(SavePath).directory);
-  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, place, directory };
+  return {
+    token: Agent.token || undefined,
+    leaseMs: Agent.leaseMs,
+    place,
+    directory,
+    meta: Meta,
+    preferZone: PreferZone,
+  };
 }
 
 function helloAddresses({ Peers }: Config): HelloAddress[] {

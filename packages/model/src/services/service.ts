@@ -17,6 +17,7 @@ import {
 } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { redactCheck, redactField } from "./check-secrets.ts";
+import { zoneOf } from "./zones.ts";
 
 /** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */
 export function instanceKey({ service, id }: InstanceName): string {
@@ -242,6 +243,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     mode: _mode,
     operatorMode,
     machineDrained: _machineDrained,
+    machineZone: _machineZone,
     away: _away,
     portFailure: _portFailure,
     lastResortUntilMs: _untilMs,
@@ -254,6 +256,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     checks,
     ...definition
   } = instance;
+  const zone = zoneOf(instance);
   // `Object.assign` is faster than a spread with further fields, which matters in a listing of thousands of instances.
   return Object.assign(
     definition,
@@ -262,6 +265,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
       ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
       ...(isLastResort(instance) && { lastResort: true as const }),
       ...(operatorMode && { draining: true as const }),
+      ...(zone !== undefined && { zone }),
     },
   );
 }

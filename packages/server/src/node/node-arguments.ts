@@ -21,7 +21,7 @@ import {
   TIMER_MS_MAX,
   withDefaults,
 } from "@dister/types/internal/arguments";
-import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
+import { CONFIG_DEFAULTS, MachineMetaSchema, parseOrThrow } from "@dister/types/internal/schemas";
 import { systemClock, systemRng } from "@dister/types/system";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
@@ -80,6 +80,8 @@ const SHARED_OPTIONS = {
     accepts.fields<AgentOptions>({
       token: optional(checkString),
       leaseMs: optional(accepts.integer(1, TIMER_MS_MAX)),
+      meta: optional((field, value) => void parseOrThrow(MachineMetaSchema, value, field)),
+      preferZone: flag,
       place: optional(accepts.fields({ directory: accepts.string(0), boot: accepts.string(0) })),
       directory: optional(accepts.fields({ isSet: checkBoolean, read: checkFunction })),
     }),

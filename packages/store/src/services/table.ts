@@ -32,6 +32,8 @@ export interface InstanceRow extends InstanceName {
 /** The output of a check. Its limit counts UTF-16 units, each of which takes at most three bytes in UTF-8. */
 export const CHECK_OUTPUT: Codec<string> = text(0, 3 * LIMITS.checkOutputCharsMax);
 
+export const ZONE: Codec<string> = text(1, 63);
+
 const WRITERS: Fields<Writers> = { owner: optional(NAME), author: optional(NAME) };
 
 const CHECK_STATE = struct<CheckState>({
@@ -60,6 +62,7 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   lastResortUntilMs: optional(uint()),
   expired: optional(constant(true)),
   modeKeptUntilMs: optional(uint()),
+  machineZone: optional(ZONE),
 });
 
 export const SERVICE_TABLE: Table<ServicesState, ServiceRecord> = defineTable({

@@ -9,6 +9,8 @@ describe("the configuration", () => {
     expect(CONFIG_DEFAULTS).toEqual({
       Group: "default.group.dister",
       Name: "",
+      Meta: {},
+      PreferZone: false,
       Ip: "",
       Listen: "127.0.0.1",
       Role: 0,

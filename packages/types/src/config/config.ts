@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { DEFAULT_PORTS } from "../cluster/node-info.ts";
+import { MachineMetaSchema } from "../machines/meta-schema.ts";
 
 const port = z.int().min(0).max(65_535);
 const ROLES = { server: 0, client: 1, monitor: 2 } as const;
@@ -235,6 +236,13 @@ export const ConfigSchema = z.strictObject({
     .transform((v) => v || "default.group.dister")
     .describe("Name of the cluster; nodes of different groups ignore each other."),
   Name: z.string().max(LIMITS.nameCharsMax).default("").describe("Name to show; empty: the host's name."),
+  Meta: MachineMetaSchema.default({}).describe(
+    'Metadata of this machine, such as `{ "zone": "east" }`; in a flag or a variable: `zone=east,rack=4`. The name `zone` sets the machine\'s zone.',
+  ),
+  PreferZone: z
+    .boolean()
+    .default(false)
+    .describe("Give callers on this machine the instances of its zone, while that zone has enough of them."),
   Ip: z
     .string()
     .max(255)

@@ -6,6 +6,7 @@ export { CONFIG_DEFAULTS, ConfigSchema } from "../config/config.ts";
 export { Base64ValueSchema, isBase64Value, KeySchema, ValueSchema } from "../keys/schemas.ts";
 export { FlagsSchema, type KvConditions, type KvWriteQuery, TxnSchema } from "../keys/txn-schema.ts";
 export type { LockRequest } from "../leases/schemas.ts";
+export { MachineMetaSchema } from "../machines/meta-schema.ts";
 export { assertJsonShape, jsonShapeOf } from "../schema/json-shape.ts";
 export { firstProblem, parseOrThrow } from "../schema/problem.ts";
 export { CHECK_FIELDS } from "../services/check-schema.ts";

@@ -17,6 +17,7 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
   "mode",
   "operatorMode",
   "machineDrained",
+  "machineZone",
   "away",
   "portFailure",
   "lastResortUntilMs",

@@ -107,13 +107,14 @@ const STATE_FIELDS = {
       "The instance does not pass, and is used only if no other instance is available; ignored in a registration.",
     ),
   since: z.string().optional().describe("Time of the last status change; ignored in a registration."),
+  zone: z.string().optional().describe("Zone in replies; ignored in a registration. To set it, use `meta.zone`."),
 };
 
 export const InstanceFieldsSchema = z.strictObject({ ...INSTANCE_FIELDS, ...STATE_FIELDS }, { error: pointToChecks });
 
 /** An instance of a service as stored. */
 export const InstanceSpecSchema = InstanceFieldsSchema.transform(
-  ({ inUse: _inUse, state: _state, lastResort: _lastResort, since: _since, ...instance }, context) => {
+  ({ inUse: _inUse, state: _state, lastResort: _lastResort, since: _since, zone: _zone, ...instance }, context) => {
     const missing = instance.checks ? undefined : (["host", "port"] as const).find((field) => !instance[field]);
     if (missing !== undefined) {
       const message = 'a value for the default TCP check, or other checks. "checks": [] means no check';

@@ -113,6 +113,8 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
   readonly operatorMode?: InstanceMode;
   /** Present if the instance is `draining` only because its whole machine is drained. */
   readonly machineDrained?: true;
+  /** The zone of the instance's machine, if it has one. A `zone` in the instance's own `meta` takes precedence. */
+  readonly machineZone?: string;
   /** Present while the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
   /**
@@ -177,6 +179,8 @@ export interface InstanceView extends Readonly<Omit<InstanceConfig, "checks">> {
   readonly lastResort?: true;
   /** Time of the last status change by checks, or at which it became absent. ISO 8601 in UTC; missing before the first result. */
   readonly since?: string;
+  /** The `zone` in its own `meta`, or else the zone of its machine. Missing if it has neither. */
+  readonly zone?: string;
 }
 
 /** A service as API replies show it. */

@@ -44,6 +44,7 @@ export const InstanceViewSchema: z.ZodType<InstanceView> = z
       .describe(
         "Time of the last status change, ISO 8601 in UTC. For an absent instance, since when it is absent. Missing before the first result.",
       ),
+    zone: z.string().exactOptional().describe("The `zone` in its own `meta`, or else the zone of its machine."),
   })
   .meta({ id: "Instance", description: "An instance in a reply: its definition and its state." });
 

@@ -43,6 +43,10 @@ export interface AgentOptions {
    * `Agent.leaseMs`.
    */
   readonly leaseMs?: number;
+  /** The metadata of this machine. The name `zone` sets its zone. Default: none. */
+  readonly meta?: Readonly<Record<string, string>>;
+  /** Gives callers on this machine the instances of its zone, while that zone has enough of them. Default: false. */
+  readonly preferZone?: boolean;
   /**
    * Identifies this node's data directory and the current boot of its machine. Without this option, the cluster cannot tell whether
    * the node has restarted, or a second node runs on a copy of the directory.
@@ -258,6 +262,16 @@ export class Agent {
     return [
       { type: "agent", title, advice: "Its services are neither registered nor checked until the servers accept it." },
     ];
+  }
+
+  /** The zone of this machine, by its own settings. It can change when the service files are read again. */
+  get zone(): string | undefined {
+    return this.#options.meta?.["zone"];
+  }
+
+  /** The {@link zone}, if callers on this machine are to stay in it. */
+  get preferredZone(): string | undefined {
+    return this.#options.preferZone ? this.zone : undefined;
   }
 
   get keptName(): KeptName | undefined {

@@ -165,6 +165,7 @@ const LAYERS = {
       "leases",
       "services",
       "health",
+      "corrections",
       "agents",
       "owners",
       "tokens",

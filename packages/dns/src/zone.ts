@@ -231,7 +231,8 @@ export class Zone {
     const service = index.service(name);
     if (!isPublic(catalog, service?.name ?? name)) return PROHIBITED;
     if (service === undefined && name !== SERVERS_SERVICE) return MISSING;
-    const ofService = service === undefined ? index.servers() : index.endpointsOf(service);
+    const ofService =
+      service === undefined ? index.servers() : index.endpointsOf(catalog.corrected?.(service) ?? service);
     const { endpoints, hosts } = ofService.select(tag);
     if (endpoints.first === undefined) return tag !== undefined && ofService.hasTagBelow(tag) ? found([]) : MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };

@@ -43,6 +43,7 @@ export {
 export type {
   AccountUse,
   ClientStatus,
+  CorrectionsReport,
   MemberEvent,
   MemberStatus,
   NodeResource,

@@ -19,6 +19,12 @@ const PREVIOUS_SHOWN = 4;
 /** How many problems the text output shows; `--json` shows all. */
 const PROBLEMS_SHOWN = 20;
 
+const CORRECTION_TEXTS = {
+  checkPasses: "passes its checks on this machine",
+  checkFails: "fails a check on this machine",
+  portClosed: "accepts no connection from this machine, and is only a last resort",
+};
+
 /** Formats the status of a member: general facts, the list of members, and the tokens and callers that use the most resources. */
 export function statusText(report: MemberStatus): string {
   const parts = [factsText(report)];
@@ -50,6 +56,7 @@ export function clientText(report: ClientStatus): string {
   ];
   facts.push(...offlineFact(report), ...voterFacts(report), ...certificateFact(report));
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
+  facts.push(...correctionFacts(report));
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
@@ -60,6 +67,18 @@ function offlineFact({ client: { cache, hasAllNames } }: ClientStatus): [string,
   if (hasAllNames === undefined) return [];
   const cached = cache.watches === 0 ? "nothing, because its cache is empty" : "only the names in its cache";
   return [["offline", `without a server, this node answers ${hasAllNames ? "every name in DNS" : cached}`]];
+}
+
+/** Tells what a node has corrected in its answers, while its state is stale. */
+function correctionFacts({ corrections }: MemberStatus | ClientStatus): [string, string][] {
+  if (corrections === undefined) return [];
+  const { count, instances } = corrections;
+  const lines = instances.map(({ service, id, reason }) => `${service}/${id} ${CORRECTION_TEXTS[reason]}`);
+  if (count > instances.length) lines.push(`${count - instances.length} more`);
+  return [
+    ["answers", `stale; this node has corrected ${countText(count, "instance")} by what it can see itself`],
+    ...lines.map((line): [string, string] => ["", line]),
+  ];
 }
 
 /** Appends problems to a text, each with its severity, and with what to do about it. */
@@ -113,6 +132,7 @@ function factsText(report: MemberStatus): string {
   facts.push(...upgradeFacts(report));
   facts.push(...certificateFact(report));
   if (report.waitingFor !== null) facts.push(["waiting", report.waitingFor]);
+  facts.push(...correctionFacts(report));
   return factLines(facts);
 }
 

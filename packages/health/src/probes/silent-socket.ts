@@ -20,11 +20,16 @@ let delayAck: DelayAck | null | undefined;
  * and in a process that cannot use `node:ffi`, the socket is an ordinary one.
  */
 export function silentSocket(address: string): Socket {
-  if (delayAck === undefined) delayAck = loadDelayAck();
-  if (delayAck === null) return new net.Socket();
+  if (!hasSilentSockets()) return new net.Socket();
   const handle = new net.BoundSocket({ host: net.isIPv6(address) ? "::" : "0.0.0.0" });
-  delayAck(handle.fd());
+  delayAck!(handle.fd());
   return new net.Socket({ handle });
+}
+
+/** False if {@link silentSocket} returns ordinary sockets, whose connections the program behind a port sees. */
+export function hasSilentSockets(): boolean {
+  if (delayAck === undefined) delayAck = loadDelayAck();
+  return delayAck !== null;
 }
 
 function loadDelayAck(): DelayAck | null {

@@ -1,4 +1,4 @@
-import { LIMITS, type Timer } from "@dister/types";
+import { LIMITS, type Service, type Timer } from "@dister/types";
 import type { ServiceListener } from "../features/services/service-reads.ts";
 import { ALL_TARGET, parseName, type Target } from "../peers/subscription-messages.ts";
 import { CacheUse } from "./cache-use.ts";
@@ -56,6 +56,12 @@ export class Cache {
   /** The number of distinct services in the cache, across all tokens. */
   get serviceCount(): number {
     return new Set(this.#subscriptions.values().flatMap(({ copy }) => copy.serviceNames)).size;
+  }
+
+  /** Returns the newest copy of a service, whichever token has it. */
+  newestService(name: string): Service | undefined {
+    const copies = [...this.#subscriptions.values()].flatMap(({ copy }) => copy.service(name) ?? []);
+    return copies.sort((a, b) => b.modifyIndex - a.modifyIndex)[0];
   }
 
   /** Returns the entry of a target for a read, and adds it if needed. Returns undefined if there is none, and none can be added now. */

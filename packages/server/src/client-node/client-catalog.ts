@@ -1,6 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Clock, isDisterError, LIMITS, type Logger, type LogId, type Member, type NodeInfo } from "@dister/types";
+import {
+  type Clock,
+  isDisterError,
+  LIMITS,
+  type Logger,
+  type LogId,
+  type Member,
+  type NodeInfo,
+  type Service,
+} from "@dister/types";
 import type { Freshness } from "@dister/types/internal";
+import type { Corrections } from "../features/corrections/corrections.ts";
 import { ALL_TARGET, type Target } from "../peers/subscription-messages.ts";
 import type { Cache } from "./cache.ts";
 import { type ClientReads, NOT_CACHED } from "./client-reads.ts";
@@ -19,6 +29,7 @@ interface ClientCatalogParts {
   readonly cache: Cache;
   readonly reads: Pick<ClientReads, "ready">;
   readonly forwarded: Pick<ForwardedCatalogs, "read">;
+  readonly corrections: Pick<Corrections, "corrected">;
   readonly servers: () => readonly NodeInfo[];
   readonly heartbeat: Pick<
     Heartbeat,
@@ -37,6 +48,7 @@ interface Catalog {
   freshness(): Freshness;
   /** False if a server has denied the node's token the right to read all services. DNS then has no services to answer from. */
   isPublic(): boolean;
+  corrected?(stored: Service): Service;
 }
 
 interface Refusal {
@@ -88,7 +100,7 @@ export class ClientCatalog {
       const { metadata } = await reads.ready(entry);
       // The name stays in the set when the fleet grows.
       if (entry === kept && kept!.subscription.copy.has(target)) cache.use(this.#secret, target);
-      return catalogOf(entry!, metadata?.stale === true);
+      return catalogOf(entry!, metadata?.stale === true, this.#parts.corrections);
     } catch (error) {
       if (error !== NOT_CACHED) return this.#afterDenial(error);
       // The change to a restored cluster removes the target for which a question is waiting.
@@ -149,12 +161,13 @@ function targetOf(subject: NonNullable<Subject>): Target {
   return subject.type === "node" ? `node ${subject.name}` : `named ${subject.name}`;
 }
 
-function catalogOf(entry: Entry, isStale: boolean): Catalog {
+function catalogOf(entry: Entry, isStale: boolean, corrections: ClientCatalogParts["corrections"]): Catalog {
   const { subscription } = entry;
   return {
     state: subscription.copy,
     // A target that has just been displaced is empty.
     freshness: () => ({ ageMs: subscription.ageMs, isStale: isStale || entry.state === "removed", isBehind: false }),
     isPublic: () => true,
+    corrected: (stored) => corrections.corrected(stored),
   };
 }

@@ -4,6 +4,7 @@ import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
 import { viewNode } from "../features/admin/node-view.ts";
+import type { Corrections } from "../features/corrections/corrections.ts";
 import { clientProblemsOf, problemList } from "../features/problems/problem-list.ts";
 import { certificateExpires, type HostStats } from "../metrics/host-stats.ts";
 import type { Cache } from "./cache.ts";
@@ -16,6 +17,7 @@ interface ClientParts {
   readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
   readonly cache: Pick<Cache, "keyCount" | "serviceCount" | "size" | "kept" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
+  readonly corrections: Pick<Corrections, "report">;
   readonly host?: HostStats | undefined;
   readonly isStopping: () => boolean;
   readonly problems: () => readonly Finding[];
@@ -66,6 +68,7 @@ export class ClientOperations {
       services: cache.serviceCount,
       certificateExpires: certificateExpires(this.#parts.host),
       callers: accounts.report(),
+      corrections: this.#parts.corrections.report(),
       client: {
         following: heartbeat.following,
         leader: heartbeat.leader,

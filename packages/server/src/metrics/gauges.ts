@@ -13,6 +13,8 @@ export interface MetricsSource {
   /** Upper bound for the age of the state, in milliseconds; infinity if it is unknown. */
   ageMs(): number;
   problems(): readonly NodeProblem[] | Promise<readonly NodeProblem[]>;
+  /** The instances that this node has corrected in its answers, because its state is stale. */
+  correctedCount(): number;
   keyCount(): number;
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
@@ -215,6 +217,12 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
     "dister_state_age_seconds",
     "How old the answers of this node can be; +Inf until its state is confirmed after the start. It is below 1 on a healthy node.",
     () => source.ageMs() / 1_000,
+  );
+  gauge(
+    registry,
+    "dister_corrected_instances",
+    "Instances that this node has corrected in its answers by its own checks and connections. It is 0 unless its state is stale.",
+    () => source.correctedCount(),
   );
   gauge(registry, "dister_kv_keys", "Keys in the applied state.", () => source.keyCount());
   gauge(

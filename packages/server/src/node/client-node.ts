@@ -26,6 +26,7 @@ import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent } from "../features/agents/agent.ts";
 import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
+import { Corrections } from "../features/corrections/corrections.ts";
 import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
 import { hostProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
 import { Metrics } from "../metrics/metrics.ts";
@@ -78,6 +79,7 @@ export class ClientNode {
   readonly #servers: Servers;
   readonly #heartbeat: Heartbeat;
   readonly #cache: Cache;
+  readonly #corrections: Corrections;
   readonly #dispatcher: Dispatcher;
   readonly #api: Pick<HttpApi, "listen" | "close">;
   readonly #slowness: SlownessMonitor;
@@ -96,7 +98,7 @@ export class ClientNode {
   constructor(options: ClientNodeOptions, ...surplus: undefined[]) {
     checkNoSurplus(surplus);
     const { components, settings } = clientArguments(options);
-    const { self, identity, clock, scheduler, network, rng, logger, transport } = components;
+    const { self, clock, scheduler, network, rng, logger, transport } = components;
     this.#components = components;
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
@@ -114,19 +116,11 @@ export class ClientNode {
     this.#connections = connections;
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport: connections, others: { take: () => false }, clock });
-    const { directory } = this;
     this.discovery = this.#makeDiscovery(peers, settings);
-    this.#servers = new Servers(
-      { directory, discovery: this.discovery, peers, clock, logger },
-      {
-        cluster: identity.current.followed?.cluster ?? "",
-        holdMs: settings.holdMs ?? 4_000,
-        replaced: () => {
-          heartbeat.reset();
-          reads.reset();
-        },
-      },
-    );
+    this.#servers = this.#makeServers(peers, settings, () => {
+      heartbeat.reset();
+      reads.reset();
+    });
     const servers = this.#servers;
     const { heartbeat, forwarder, cache, reads } = clientCache(
       components,
@@ -141,6 +135,7 @@ export class ClientNode {
       servers,
       heartbeat,
       cache,
+      corrections: { report: () => this.#corrections.report() },
       accounts,
       isStopping,
       problems,
@@ -161,12 +156,14 @@ export class ClientNode {
     );
     this.agent = agent;
     this.relay = relay;
-    const parts = { reads, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
+    const corrections = clientCorrections(components, { agent, heartbeat, cache });
+    this.#corrections = corrections;
+    const parts = { reads, corrections, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) => {
       const sent = settings.isUnencrypted ? undefined : secret;
       const sources = { cache, reads, forwarded: new ForwardedCatalogs(forwarder), servers: () => this.usableServers };
-      this.#catalog = new ClientCatalog({ ...sources, heartbeat, clock, logger }, sent);
+      this.#catalog = new ClientCatalog({ ...sources, corrections, heartbeat, clock, logger }, sent);
       return this.#catalog;
     };
     const own = { agent, self, network, loopbackNames: settings.checks?.loopbackNames ?? [] };
@@ -200,6 +197,14 @@ export class ClientNode {
     );
   }
 
+  #makeServers(peers: Peers, options: ClientSettings, replaced: () => void): Servers {
+    const { identity, clock, logger } = this.#components;
+    return new Servers(
+      { directory: this.directory, discovery: this.discovery, peers, clock, logger },
+      { cluster: identity.current.followed?.cluster ?? "", holdMs: options.holdMs ?? 4_000, replaced },
+    );
+  }
+
   #ownProblems(): Finding[] {
     const { self, host, clock } = this.#components;
     return [
@@ -218,6 +223,7 @@ export class ClientNode {
         notReady: () => this.notReady,
         ageMs: () => this.#heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
         problems: () => this.operations.problemsWith([]),
+        correctedCount: () => this.#corrections.report()?.count ?? 0,
         keyCount: () => this.#cache.keyCount,
         stateBytes: () => this.#cache.bytes,
         peersUp: () => this.#servers.connected.length,
@@ -303,6 +309,7 @@ export class ClientNode {
     if (this.#stopping) return;
     this.#stopping = true;
     await this.#api.close();
+    this.#corrections.stop();
     this.agent.stop();
     this.#servers.stop();
     this.#heartbeat.tryNow();
@@ -397,6 +404,22 @@ function clientCache(
   });
   const reads: ClientReads = new ClientReads({ cache, tally });
   return { heartbeat, forwarder, cache, reads };
+}
+
+function clientCorrections(
+  { clock, rng, logger }: ClientComponents,
+  { agent, heartbeat, cache }: { agent: Agent; heartbeat: Heartbeat; cache: Cache },
+): Corrections {
+  return new Corrections({
+    checker: agent.checker,
+    zone: () => agent.zone,
+    machineCount: () => (heartbeat.machineCount ?? 0) + heartbeat.memberIds.length,
+    ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
+    service: (name) => cache.newestService(name),
+    clock,
+    rng,
+    logger,
+  });
 }
 
 interface ClientAgentParts {

@@ -20,6 +20,7 @@ import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
 import { agentWrite } from "../features/agents/agent-write.ts";
 import { machineHandlers } from "../features/agents/handlers.ts";
 import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
+import { Corrections } from "../features/corrections/corrections.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { loopbackLocator } from "../features/health/loopback-checks.ts";
@@ -98,19 +99,20 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { requiresTokens } = options.api;
   const { group } = identity.current;
   const serviceReads = memberServiceReads(state, reads);
+  const corrections = memberCorrections(components, { member, agents });
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, writes, hasStateVersion, claims, member, peers, clock }),
-    ...serviceHandlers({ state, reads: serviceReads, member, writes, watches, propagation, network, rng, clock }),
+    ...serviceHandlers({ ...components, reads: serviceReads, corrections, member, writes, watches, propagation }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
     ...tokenHandlers({ members, hasStateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads, writes, hasStateVersion }),
-    ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
+    ...adminHandlers({ ...components, ...cluster, clients, watches, reads, backups, corrections }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };
 
@@ -150,7 +152,18 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "subscribers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "subscribers.list": (target) => propagation.listHere(target),
   } satisfies Partial<PeerHandlers>;
-  const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, propagation, clock });
+  const backend = new MemberBackend({
+    self,
+    state,
+    member,
+    reads,
+    control,
+    writes,
+    peers,
+    propagation,
+    corrections,
+    clock,
+  });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {
@@ -160,9 +173,10 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     subscribers.stop();
     subscriptions.stop();
     await http.close();
+    corrections.stop();
     agents.stop();
   };
-  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, close };
+  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, corrections, close };
 }
 
 /** Creates the parts that know who follows a key or a service, and that wait for them in a drain. */
@@ -179,6 +193,23 @@ function memberSubscribers(
     subscribers,
     propagation: new PropagationTracker({ ...parts, isRestarted: log.lastIndex() > 0 }),
   };
+}
+
+function memberCorrections(
+  { state, clock, rng, logger }: NodeComponents,
+  { member, agents }: { member: MemberState; agents: MemberAgents },
+): Corrections {
+  return new Corrections({
+    checker: agents.own.checker,
+    zone: () => agents.own.zone,
+    // A member has a machine only if its agent runs.
+    machineCount: () => state.machineCount() + (member.current?.raft.membership.members.length ?? 0),
+    ageMs: () => member.freshness.ageMs,
+    service: (name) => (member.isRemoved ? undefined : state.service(name)),
+    clock,
+    rng,
+    logger,
+  });
 }
 
 function memberControl(

@@ -7,6 +7,7 @@ import {
   type LogId,
   type Member,
   type NodeId,
+  type Service,
   type StateReader,
 } from "@dister/types";
 import {
@@ -26,6 +27,7 @@ import { RelayedWrites } from "../dispatch/relayed-writes.ts";
 import { CALLER_MOVED } from "../dispatch/request.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import type { Writes } from "../dispatch/writes.ts";
+import type { Corrections } from "../features/corrections/corrections.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import type { PropagationTracker } from "../features/watches/propagation.ts";
@@ -45,6 +47,7 @@ interface MemberBackendParts {
   readonly peers: Pick<Peers, "atLeader">;
   readonly reads: Reads;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
+  readonly corrections: Pick<Corrections, "corrected">;
   readonly clock: Clock;
 }
 
@@ -78,6 +81,10 @@ export class MemberBackend implements Backend {
     // Refuse a state of unknown age, because neither the Consul API nor DNS can mark a reply as such.
     if (Number.isFinite(member.freshness.ageMs)) return;
     throw new DisterError("DISTER_ERR_BEHIND", { reason: "no leader has confirmed its state since its start" });
+  }
+
+  corrected(stored: Service): Service {
+    return this.#parts.corrections.corrected(stored);
   }
 
   isPublic(need: Permission): boolean {

@@ -305,6 +305,7 @@ export class MemberNode {
         notReady: () => this.notReady,
         ageMs: () => this.#member.freshness.ageMs,
         problems: () => this.#problems.list(),
+        correctedCount: () => this.#api.corrections.report()?.count ?? 0,
         keyCount: () => parts.state.kvCount(),
         stateBytes: () => parts.state.stateBytes(),
         owners: (count) => fullestOwners(parts.state, count),

@@ -172,6 +172,23 @@ const MemberEventSchema = z
 /** A member went down or returned, as another member saw it. */
 export type MemberEvent = Readonly<z.output<typeof MemberEventSchema>>;
 
+const CorrectionsSchema = z
+  .object({
+    count: count.describe("The number of instances that the node answers with otherwise than the cluster has stored."),
+    instances: listOf(
+      z.object({
+        service: z.string(),
+        id,
+        reason: z
+          .enum(["checkPasses", "checkFails", "portClosed"])
+          .describe("The result of the node's own check, or a port that has refused a connection or has not answered."),
+      }),
+    ).describe("The first 20 of them."),
+  })
+  .meta({ id: "Corrections" });
+/** What a node has corrected in its answers, while its state is stale. */
+export type CorrectionsReport = Readonly<z.output<typeof CorrectionsSchema>>;
+
 const ofEveryNode = {
   node: NodeSummarySchema,
   cluster: id.nullable().describe("Id of the cluster; null without one."),
@@ -191,6 +208,9 @@ const ofEveryNode = {
     .nullable()
     .describe("When the first certificate in the chain of this node expires, ISO 8601 in UTC."),
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
+  corrections: CorrectionsSchema.optional().describe(
+    "Present while the state of this node is stale, and the node corrects its answers by what it can see itself.",
+  ),
 };
 
 const MemberStatusSchema = z.object({

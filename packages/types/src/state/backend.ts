@@ -5,6 +5,7 @@ import type { Freshness } from "../cluster/freshness.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { Lease } from "../leases/records.ts";
 import type { InstanceName } from "../services/commands.ts";
+import type { Service } from "../services/records.ts";
 import type { ServiceReport } from "../services/schemas.ts";
 import type { Command, CommandOutcome } from "./command.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -118,6 +119,11 @@ export interface Backend {
    * included every acknowledged write at some moment since the node started.
    */
   sync(consistency: "linearizable" | "local"): Promise<void>;
+  /**
+   * Returns a service as the node answers with it, which differs from `stored` only in an outage. A corrected service has a
+   * `modifyIndex` of its own. The node may connect to the instances, so call this only for a caller that may read the service.
+   */
+  corrected?(stored: Service): Service;
   /** Whether callers without a token have a right. */
   isPublic(need: Permission): boolean;
   /**

@@ -8,6 +8,7 @@ import type { Paced } from "../../dispatch/paced.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import { certificateExpires, type HostStats } from "../../metrics/host-stats.ts";
 import type { ClientNodes } from "../client-nodes/client-nodes.ts";
+import type { Corrections } from "../corrections/corrections.ts";
 import { fullestOwners } from "../owners/fullest-owners.ts";
 import { countVoters } from "../problems/quorum.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
@@ -26,6 +27,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly history: LeaderHistory;
   readonly memberEvents: () => readonly MemberEvent[];
   readonly clients: Pick<ClientNodes, "connected" | "problems">;
+  readonly corrections: Pick<Corrections, "report">;
   readonly accounts: Pick<Accounts, "report">;
 }
 
@@ -69,6 +71,7 @@ export async function statusReport(parts: StatusReportParts, fleet: Paced<FleetR
     clients,
     certificateExpires: certificateExpires(host),
     callers: parts.accounts.report(),
+    corrections: parts.corrections.report(),
     disk,
   };
 }

@@ -291,6 +291,14 @@ export class Agent {
     return status === "unknown" ? undefined : { status, output: vote.output };
   }
 
+  /**
+   * What this machine can see itself: the results of its checks, and the ports that it reaches.
+   * @internal
+   */
+  get checker(): Pick<Checker, "vote" | "connect" | "connectsUnseen"> {
+    return this.#checker;
+  }
+
   /** Statistics of the checks that this agent runs. */
   stats(): ReturnType<Checker["stats"]> {
     return this.#checker.stats();

@@ -23,7 +23,7 @@ class Bench {
       onServiceChanged: () => undefined,
     };
     const parts = { reads, network: { interfaces: () => [] }, rng: new SeededRng(1), clock: new ManualClock() };
-    this.#handlers = balanceHandlers(parts);
+    this.#handlers = balanceHandlers({ ...parts, corrections: { corrected: (stored) => stored } });
   }
 
   change(id: string, to: Partial<ServiceInstance>): void {

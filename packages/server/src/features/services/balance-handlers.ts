@@ -1,7 +1,7 @@
 import type { Explanation } from "@dister/balance";
 import type { Choice, ServiceBalancer } from "@dister/balance/internal";
 import { isLastResort, viewInstance } from "@dister/model/services";
-import type { Clock, Rng, ServiceInstance } from "@dister/types";
+import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
 import type { BalanceExplanation, Caller, OperationInput } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
@@ -10,6 +10,8 @@ import { foundService, type ServiceReads } from "./service-reads.ts";
 
 export interface BalanceParts {
   readonly reads: ServiceReads;
+  /** Corrects a service in an outage. */
+  readonly corrections: { corrected(stored: Service): Service };
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly rng: Rng;
   readonly clock: Clock;
@@ -18,7 +20,7 @@ export interface BalanceParts {
 type BalanceQuery = OperationInput<"balance.pick">["query"];
 
 /** Selects healthy instances of a service from the local state, which can be slightly stale. */
-export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): Handlers<"balance"> {
+export function balanceHandlers({ reads, corrections, network, rng, clock }: BalanceParts): Handlers<"balance"> {
   const balancers = new ServiceBalancers(rng, clock);
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
@@ -29,7 +31,7 @@ export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): H
   ): Promise<T> => {
     const answer = await reads.service(name, "local", call);
     call.accept(answer);
-    const service = foundService(name, answer);
+    const service = corrections.corrected(foundService(name, answer));
     const selection = { policy, tags, meta, prefer };
     // All callers share one balancer, except those whose machine has a local instance.
     const shared = balancers.of(service, selection);

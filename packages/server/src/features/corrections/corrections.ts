@@ -1,0 +1,114 @@
+import type { Logger, Service, Timer } from "@dister/types";
+import type { CorrectionsReport } from "@dister/types/internal";
+import { Outage, type OutageParts } from "./outage.ts";
+
+/** The age of the state from which a node corrects its answers, in milliseconds. An election takes far less. */
+const STALE_MS = 10_000;
+/** How often a node looks whether the outage is over, in milliseconds, if no answer shows that earlier. */
+const OUTAGE_TICK_MS = 500;
+/** A service that was asked for is watched in an outage that begins within this many milliseconds, and at most twice as many. */
+const ASKED_MS = 600_000;
+const REPORTED_MAX = 20;
+
+interface CorrectionsParts extends OutageParts {
+  /** Milliseconds since this node's state was last known to be current; infinity if it never was. */
+  readonly ageMs: () => number;
+  /** Returns the newest copy that this node has of a service. */
+  readonly service: (name: string) => Service | undefined;
+  readonly logger: Logger;
+}
+
+/**
+ * Corrects the answers of DNS and of balancing while the state of this node is stale, by what the node can see itself.
+ *
+ * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it only notes the names), in an *outage*
+ * (`#outage` is set), or *stopped*. Nothing that it has seen outlasts an outage.
+ */
+export class Corrections {
+  readonly #parts: CorrectionsParts;
+  readonly #startMs: number;
+  /** The names that were asked for since `#askedSinceMs`, and in the period before. */
+  #asked = new Set<string>();
+  #askedBefore = new Set<string>();
+  #askedSinceMs: number;
+  #outage: Outage | undefined;
+  #timer: Timer | undefined;
+  /** The `modifyIndex` of the last corrected service. It is negative, so that it never equals that of a stored service. */
+  #lastIndex = 0;
+  #isStopped = false;
+
+  constructor(parts: CorrectionsParts) {
+    this.#parts = parts;
+    this.#startMs = parts.clock.nowMs();
+    this.#askedSinceMs = this.#startMs;
+  }
+
+  /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
+  corrected(stored: Service): Service {
+    this.#asked.add(stored.name);
+    if (this.#timer === undefined) this.#tick();
+    return this.#currentOutage()?.corrected(stored).service ?? stored;
+  }
+
+  /** Undefined unless this node corrects its answers. */
+  report(): CorrectionsReport | undefined {
+    const outage = this.#currentOutage();
+    if (outage === undefined) return undefined;
+    const all = this.#askedServices().flatMap((service) =>
+      outage.corrected(service).corrections.map(({ instance, reason }) => {
+        return { service: service.name, id: instance.id, reason };
+      }),
+    );
+    return { count: all.length, instances: all.slice(0, REPORTED_MAX) };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    this.#outage?.end();
+    this.#outage = undefined;
+  }
+
+  /** A node that has just started gets the usual time to find a leader. */
+  get #staleMs(): number {
+    const { ageMs, clock } = this.#parts;
+    return Math.min(ageMs(), clock.nowMs() - this.#startMs);
+  }
+
+  /** Ends the outage if the node is up to date. */
+  #currentOutage(): Outage | undefined {
+    if (this.#outage === undefined || this.#staleMs >= STALE_MS) return this.#outage;
+    this.#outage.end();
+    this.#outage = undefined;
+    this.#parts.logger.info("up to date again, no longer correcting answers");
+    return undefined;
+  }
+
+  #tick(): void {
+    if (this.#isStopped) return;
+    const staleMs = this.#staleMs;
+    if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
+    if (this.#outage === undefined) this.#forgetOldNames();
+    const delayMs = Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs);
+    const isIdle = this.#asked.size + this.#askedBefore.size === 0;
+    this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
+  }
+
+  #beginOutage(): void {
+    this.#parts.logger.warn("the state is stale, correcting answers by own checks and connections");
+    this.#outage = new Outage(this.#parts, () => --this.#lastIndex);
+    this.#outage.watch(this.#askedServices());
+  }
+
+  #forgetOldNames(): void {
+    const nowMs = this.#parts.clock.nowMs();
+    if (nowMs - this.#askedSinceMs < ASKED_MS) return;
+    this.#askedBefore = this.#asked;
+    this.#asked = new Set();
+    this.#askedSinceMs = nowMs;
+  }
+
+  #askedServices(): Service[] {
+    return [...this.#asked.union(this.#askedBefore)].sort().flatMap((name) => this.#parts.service(name) ?? []);
+  }
+}

@@ -1,0 +1,111 @@
+import { checkKey, instanceKey, zoneOf } from "@dister/model/services";
+import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
+import type { ObserverReport } from "../../peers/member-messages.ts";
+import type { Checker } from "../health/checker.ts";
+import { type Correction, correct, getsTraffic, type OwnResult, type Seen } from "./correct.ts";
+import { type Address, PortWatch } from "./port-watch.ts";
+
+/** For how long the corrections of a service are used before they are computed again, in milliseconds. */
+const REUSE_MS = 250;
+/** The versions of one service that are kept. Each token has its own copy on a client node, and an outage can stop them apart. */
+const VERSIONS_MAX = 4;
+const MYSQL_PORT = 3306;
+
+export interface OutageParts {
+  /** The checker of this node's agent. */
+  readonly checker: Pick<Checker, "vote" | "connect" | "connectsUnseen">;
+  readonly zone: () => string | undefined;
+  /** The last known number of machines. */
+  readonly machineCount: () => number;
+  readonly clock: Clock;
+  readonly rng: Pick<Rng, "next">;
+}
+
+export interface Corrected {
+  readonly service: Service;
+  readonly corrections: readonly Correction[];
+}
+
+/** What a node sees during one outage, and the services as it corrects them. */
+export class Outage {
+  readonly #parts: OutageParts;
+  readonly #nextIndex: () => number;
+  readonly #ports: PortWatch;
+  /** By the name of the service, and then by its stored `modifyIndex`. */
+  readonly #known = new Map<string, Map<number, Corrected & { readonly atMs: number }>>();
+
+  /** @param nextIndex - returns a `modifyIndex` that no service has had. */
+  constructor(parts: OutageParts, nextIndex: () => number) {
+    this.#parts = parts;
+    this.#nextIndex = nextIndex;
+    this.#ports = new PortWatch({ ...parts, connect: (address) => parts.checker.connect(address) });
+  }
+
+  /** Starts the connections to the instances of these services, first to those in the zone of this node. */
+  watch(services: readonly Service[]): void {
+    const zone = this.#parts.zone();
+    const instances = services.flatMap((service) => service.instances).filter((one) => this.#mayConnect(one));
+    const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
+    this.#ports.add(near.flatMap(addressOf), far.flatMap(addressOf));
+  }
+
+  /** Returns the same service object for as long as its corrections stay the same. */
+  corrected(stored: Service): Corrected {
+    const atMs = this.#parts.clock.nowMs();
+    const versions = this.#known.getOrInsertComputed(stored.name, () => new Map());
+    const last = versions.get(stored.modifyIndex);
+    if (last !== undefined && atMs - last.atMs < REUSE_MS) return last;
+    const corrections = correct(stored, (instance) => this.#seen(stored.name, instance));
+    const isSame = last !== undefined && areSame(last.corrections, corrections);
+    const next = { service: isSame ? last.service : this.#apply(stored, corrections), corrections, atMs };
+    if (last === undefined) this.watch([stored]);
+    if (last === undefined && versions.size === VERSIONS_MAX) versions.delete(versions.keys().next().value!);
+    versions.set(stored.modifyIndex, next);
+    return next;
+  }
+
+  end(): void {
+    this.#ports.stop();
+  }
+
+  /** MySQL blocks a host after 100 bare connections, if it sees them. */
+  #mayConnect(instance: ServiceInstance): boolean {
+    const isMysql = instance.port === MYSQL_PORT || instance.checks.some(({ type }) => type === "mysql");
+    return getsTraffic(instance) && instance.local === undefined && (!isMysql || this.#parts.checker.connectsUnseen);
+  }
+
+  #seen(service: string, instance: ServiceInstance): Seen {
+    const { id, agent, definedIndex, checkStates } = instance;
+    const checks = (agent === undefined ? [] : checkStates).map((check) => {
+      const vote = this.#parts.checker.vote(checkKey(instanceKey({ service, id }), check.id));
+      return vote?.definedIndex === definedIndex ? resultOf(vote) : undefined;
+    });
+    const [address] = instance.local === undefined ? addressOf(instance) : [];
+    return { checks, port: address && this.#ports.stateOf(address) };
+  }
+
+  /** The indexes of DNS and of balancing read a service again when its `modifyIndex` is new to them. */
+  #apply(stored: Service, corrections: readonly Correction[]): Service {
+    if (corrections.length === 0) return stored;
+    const byId = new Map(corrections.map(({ instance }) => [instance.id, instance]));
+    const instances = stored.instances.map((instance) => byId.get(instance.id) ?? instance);
+    return { ...stored, instances, modifyIndex: this.#nextIndex() };
+  }
+}
+
+/** Empty for an instance without an address. */
+function addressOf({ host, port }: ServiceInstance): Address[] {
+  return host && port ? [{ host, port }] : [];
+}
+
+function resultOf({ status, warning, cause = "answered" }: ObserverReport): OwnResult | undefined {
+  if (status === null) return undefined;
+  if (status === 0) return cause === "answered" ? "failed" : "noAnswer";
+  return warning ? "warning" : "passing";
+}
+
+function areSame(some: readonly Correction[], others: readonly Correction[]): boolean {
+  const isSame = ({ instance }: Correction, at: number): boolean =>
+    instance.id === others[at]!.instance.id && instance.health === others[at]!.instance.health;
+  return some.length === others.length && some.every(isSame);
+}

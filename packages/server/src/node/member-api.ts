@@ -152,18 +152,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "subscribers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "subscribers.list": (target) => propagation.listHere(target),
   } satisfies Partial<PeerHandlers>;
-  const backend = new MemberBackend({
-    self,
-    state,
-    member,
-    reads,
-    control,
-    writes,
-    peers,
-    propagation,
-    corrections,
-    clock,
-  });
+  const backend = new MemberBackend({ ...components, ...cluster, reads, control, writes, propagation, corrections });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {

@@ -8,12 +8,14 @@ import {
   checkNoSurplus,
   checkNumber,
   checkOneOf,
+  checkString,
 } from "@dister/types/internal/arguments";
 import { type Candidate, type CandidateId, checkTags, idText } from "./candidate.ts";
 import { CandidatePool } from "./candidate-pool.ts";
 import { buildExplanation, type Explanation } from "./explanation.ts";
 import { BoundedHash, type LoadBound } from "./policies/bounded-hash.ts";
 import { FirstInOrder } from "./policies/first-in-order.ts";
+import { followsZones, OwnZoneFirst } from "./policies/own-zone-first.ts";
 import { SmoothRoundRobin } from "./policies/smooth-round-robin.ts";
 import type { Entry, Strategy } from "./policies/strategy.ts";
 import { WeightedDraw } from "./policies/weighted-draw.ts";
@@ -40,6 +42,11 @@ export interface BalancerOptions<T> {
    * candidates are preferred in the order of their own list.
    */
   readonly tagOrder?: readonly string[] | undefined;
+  /**
+   * The caller's zone. Only the candidates with this `zone` are chosen, while they have at least half the weight of an average
+   * zone. The policies `hash` and `first` ignore it. Default: zones are ignored.
+   */
+  readonly zone?: string | undefined;
   /** The policy `weighted` draws one random number per choice. The other policies use none. Default: `Math.random`. */
   readonly rng?: Pick<Rng, "next"> | undefined;
   /** The clock of `healthySinceMs`, in milliseconds. Only slow start reads it. Default: `Date.now`. */
@@ -53,7 +60,7 @@ export interface BalancerOptions<T> {
  */
 export interface Balancer<T extends Candidate> {
   readonly policy: BalancePolicy;
-  /** Number of eligible candidates. */
+  /** Number of eligible candidates, in all zones. */
   readonly size: number;
   /**
    * Replaces the list. Later changes of the array or its candidates have no effect.
@@ -74,7 +81,7 @@ export interface Balancer<T extends Candidate> {
   pick(key?: string): T | undefined;
   /**
    * Returns up to `count` distinct candidates in the order of choice; the first is chosen as by `pick`. With `round-robin`, only
-   * the first uses up its turn. Takes as long as `count` picks.
+   * the first uses up its turn. While choices stay in a zone, all are from that zone. Takes as long as `count` picks.
    * @param count - an integer, 1 or more.
    */
   pickMany(count: number, key?: string): T[];
@@ -105,20 +112,25 @@ export function createBalancer<T extends Candidate>(
   return balancer;
 }
 
-class ListBalancer<T extends Candidate> implements Balancer<T> {
+/** The balancer of {@link createBalancer}. It trusts its options. */
+export class ListBalancer<T extends Candidate> implements Balancer<T> {
   readonly policy: BalancePolicy;
   readonly #pool: CandidatePool<T>;
   readonly #strategy: Strategy<T>;
+  readonly #zone: string | undefined;
 
   constructor(options: BalancerOptions<T>) {
-    const { policy, slowStart, idOf } = options;
+    const { policy, slowStart, idOf, zone } = options;
+    const create = (): Strategy<T> => strategyFor(options);
     this.policy = policy;
-    this.#strategy = strategyFor(options);
+    this.#zone = zone;
+    this.#strategy = zone !== undefined && followsZones(policy) ? new OwnZoneFirst(zone, create) : create();
     this.#pool = new CandidatePool(
       {
         idOf: idOf ?? ((_candidate, position) => String(position)),
         slowStart,
         nowMs: options.nowMs ?? Date.now,
+        hasZones: zone !== undefined,
       },
       this.#strategy,
     );
@@ -151,6 +163,16 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
     );
   }
 
+  /**
+   * Like `pickMany`, but while choices stay in a zone, it chooses among the candidates of the other zones. It is static, because
+   * the methods of a balancer are public.
+   */
+  static pickElsewhere<T extends Candidate>(balancer: ListBalancer<T>, count: number, key?: string): T[] {
+    return balancer
+      .#pickDistinct(count, (taken) => balancer.#strategy.nextOf({ taken, leavesZone: true }, key))
+      .map(({ candidate }) => candidate);
+  }
+
   explain(count = 1, key?: string): Explanation<T> {
     const reasons: string[] = [];
     const overloaded = new Map<number, string>();
@@ -165,7 +187,7 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
       ),
     );
     const { members, entries } = this.#pool;
-    return buildExplanation({ policy: this.policy, members, entries, chosen, reasons, overloaded });
+    return buildExplanation({ policy: this.policy, zone: this.#zone, members, entries, chosen, reasons, overloaded });
   }
 
   #pickDistinct(count: number, next: (taken: ReadonlySet<number>) => Entry<T> | undefined): Entry<T>[] {
@@ -189,12 +211,13 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
 }
 
 function checkOptions<T>(options: BalancerOptions<T>): void {
-  checkFields("options", options, ["policy", "idOf", "slowStart", "bound", "tagOrder", "rng", "nowMs"]);
-  const { policy, idOf, slowStart, bound, tagOrder, rng, nowMs } = options;
+  checkFields("options", options, ["policy", "idOf", "slowStart", "bound", "tagOrder", "zone", "rng", "nowMs"]);
+  const { policy, idOf, slowStart, bound, tagOrder, zone, rng, nowMs } = options;
   checkOneOf("policy", policy, BALANCE_POLICIES);
   if (idOf !== undefined) checkFunction("idOf", idOf);
   if (slowStart !== undefined) checkSlowStart(slowStart);
   if (tagOrder !== undefined) checkTags("tagOrder", tagOrder);
+  if (zone !== undefined) checkString("zone", zone, 1);
   if (rng !== undefined) checkMethods("rng", rng, ["next"]);
   if (nowMs !== undefined) checkFunction("nowMs", nowMs);
   if (bound === undefined) return;

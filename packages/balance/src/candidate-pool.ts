@@ -1,5 +1,5 @@
 import { DisterError, LIMITS } from "@dister/types";
-import { checkArray, invalidArgument } from "@dister/types/internal/arguments";
+import { checkArray, checkString, invalidArgument } from "@dister/types/internal/arguments";
 import { type Candidate, type CandidateId, checkCandidate, checkFinite, exclusionOf, idText } from "./candidate.ts";
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";
@@ -16,12 +16,15 @@ export interface PoolEntry<T> {
   /** Why the candidate cannot be chosen; null if it can. */
   readonly excluded: string | null;
   readonly healthySinceMs: number | undefined;
+  readonly zone: string | undefined;
 }
 
 export interface CandidatePoolOptions<T> {
   readonly idOf: (candidate: T, position: number) => CandidateId;
   readonly slowStart: SlowStart | undefined;
   readonly nowMs: () => number;
+  /** Whether the field `zone` of the candidates is read. */
+  readonly hasZones: boolean;
 }
 
 /**
@@ -89,7 +92,7 @@ export class CandidatePool<T extends Candidate> {
         throw new DisterError("DISTER_ERR_INVALID", details);
       }
       seen.set(id, position);
-      return memberOf(id, candidate);
+      return memberOf(id, candidate, this.#zoneOf(candidate, position));
     });
     this.#rebuild(members, this.#nowMs());
   }
@@ -101,7 +104,7 @@ export class CandidatePool<T extends Candidate> {
   set(id: string, candidate: T): void {
     checkCandidate(candidate, id);
     const nowMs = this.#nowMs();
-    const member = memberOf(id, candidate);
+    const member = memberOf(id, candidate, this.#zoneOf(candidate, id));
     const position = this.#positions.get(id) ?? this.#members.length;
     this.#positions.set(id, position);
     this.#members[position] = member;
@@ -155,11 +158,17 @@ export class CandidatePool<T extends Candidate> {
   #entryAt(position: number, nowMs: number): Entry<T> | undefined {
     const member = this.#members[position];
     if (member?.excluded !== null) return undefined;
-    const { candidate, id, weight, healthySinceMs } = member;
+    const { candidate, id, weight, healthySinceMs, zone } = member;
     const { slowStart } = this.#options;
     const warm = slowStart === undefined ? 1 : slowStartShare(healthySinceMs, nowMs, slowStart);
     if (warm < 1) this.#warming.add(position);
-    return { candidate, position, id, weight: weight * warm, slowStartShare: warm };
+    return { candidate, position, id, weight: weight * warm, slowStartShare: warm, fullWeight: weight, zone };
+  }
+
+  #zoneOf(candidate: T, place: CandidateId): string | undefined {
+    const zone = this.#options.hasZones ? candidate.zone : undefined;
+    if (zone !== undefined) checkString(`candidates.${place}.zone`, zone, 0);
+    return zone as string | undefined;
   }
 
   #nowMs(): number {
@@ -170,7 +179,7 @@ export class CandidatePool<T extends Candidate> {
   }
 }
 
-function memberOf<T extends Candidate>(id: string, candidate: T): PoolEntry<T> {
+function memberOf<T extends Candidate>(id: string, candidate: T, zone: string | undefined): PoolEntry<T> {
   const { weight = 1, healthySinceMs } = candidate;
-  return { candidate, id, weight, excluded: exclusionOf(candidate), healthySinceMs };
+  return { candidate, id, weight, excluded: exclusionOf(candidate), healthySinceMs, zone };
 }

@@ -8,8 +8,8 @@ import {
 } from "@dister/types/internal/arguments";
 
 /**
- * An object to choose from. A balancer reads only its optional fields `weight`, `alive`, `excluded`, `healthySinceMs`, and
- * `tags`.
+ * An object to choose from. A balancer reads only its optional fields `weight`, `alive`, `excluded`, `healthySinceMs`,
+ * `tags`, and `zone`.
  */
 export type Candidate = object & CandidateFields;
 
@@ -30,6 +30,8 @@ interface CandidateFields {
   readonly healthySinceMs?: number | undefined;
   /** For policy `first`: tags to match with `tagOrder`. */
   readonly tags?: readonly string[] | undefined;
+  /** The name of its zone. Only a balancer with the option `zone` reads it, and requires a string or undefined. */
+  readonly zone?: unknown;
 }
 
 /** The largest weight. The sum of any list of such weights is exact in a double. */

@@ -1,5 +1,5 @@
 /** Load balancing over any list. No I/O; the caller can replace the clock and the random source. */
-export { BALANCE_POLICIES, type BalancePolicy, DisterError, isDisterError } from "@dister/types";
+export { BALANCE_POLICIES, type BalancePolicy, DisterError, isDisterError, type ZoneReport } from "@dister/types";
 export {
   type Balancer,
   type BalancerOptions,

@@ -4,6 +4,7 @@
  */
 
 export { BOUND_FACTOR } from "./policies/bounded-hash.ts";
+export { followsZones } from "./policies/own-zone-first.ts";
 export type { BalancedInstance } from "./services/balanced-instance.ts";
 export { RecoveryTimes } from "./services/recovery-times.ts";
 export {

@@ -15,6 +15,7 @@ import {
 } from "./connection/caller.ts";
 import { type Core, closeCore, createCore } from "./connection/core.ts";
 import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./connection/lease.ts";
+import { withoutField } from "./connection/older-nodes.ts";
 import type { Platform } from "./connection/platform.ts";
 import { type ClientOptions, checkedName, surplusArgument } from "./connection/settings.ts";
 import { ReplyError } from "./connection/transport.ts";
@@ -312,14 +313,18 @@ function clientMethods(core: Core): Omit<ApiClient, "state" | "close" | typeof S
     leases: (options) => caller.call("lease.list", WHOLE_LIST, options).then(itemsOf),
     audit: (options) => caller.call("audit.list", WHOLE_LIST, options).then(itemsOf),
     balance: async (name, options = {}) =>
-      await caller.call("balance.pick", { query: balanceQuery(name, options) }, options, BALANCE_OPTIONS),
+      await askToBalance(balanceQuery(name, options), (query) =>
+        caller.call("balance.pick", { query }, options, BALANCE_OPTIONS),
+      ),
     async balanceMany(name, count, options = {}) {
-      const query = { ...balanceQuery(name, options), count };
-      return await caller.call("balance.pickMany", { query }, options, BALANCE_OPTIONS).then(itemsOf);
+      return await askToBalance({ ...balanceQuery(name, options), count }, (query) =>
+        caller.call("balance.pickMany", { query }, options, BALANCE_OPTIONS).then(itemsOf),
+      );
     },
     async explainBalance(name, options = {}) {
-      const query = { ...balanceQuery(name, options), count: options.count };
-      return await caller.call("balance.explain", { query }, options, ["count", ...BALANCE_OPTIONS]);
+      return await askToBalance({ ...balanceQuery(name, options), count: options.count }, (query) =>
+        caller.call("balance.explain", { query }, options, ["count", ...BALANCE_OPTIONS]),
+      );
     },
     health: (options) => caller.call("node.ready", { retries: 0 }, options).catch(unreadyReport),
     status: (options) => caller.call("cluster.status", {}, options),
@@ -339,7 +344,7 @@ function unreadyReport(error: unknown): HealthReport {
 }
 
 function balanceQuery(name: string, { policy, key, ...filters }: BalanceOptions) {
-  const { tags, meta, prefer } = checkedFilters(filters);
+  const { tags, meta, prefer, zone } = checkedFilters(filters);
   return {
     name: checkedName(name),
     policy,
@@ -347,5 +352,14 @@ function balanceQuery(name: string, { policy, key, ...filters }: BalanceOptions)
     tags: tags && joinTags(tags),
     meta: meta && joinMeta(meta),
     prefer: prefer && joinTags(prefer),
+    zone,
   };
+}
+
+/** Makes a call with a balancing query. A node of 0.6.0 knows no zones, and is asked again without one. */
+function askToBalance<Query extends { readonly zone: string | undefined }, T>(
+  query: Query,
+  call: (query: Query) => Promise<T>,
+): Promise<T> {
+  return call(query).catch(withoutField("zone", () => call({ ...query, zone: undefined })));
 }

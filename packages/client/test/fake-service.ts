@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { type ClientOptions, connect, type Platform } from "../src/index.ts";
 import { NODE_HEADERS } from "./fake-node.ts";
 
-type Fields = Partial<Pick<InstanceView, "host" | "port" | "weight" | "tags" | "meta"> & BalancingState>;
+type Fields = Partial<Pick<InstanceView, "host" | "port" | "weight" | "tags" | "meta" | "zone"> & BalancingState>;
 
 const CLUSTER = "0123456789abcdef";
 
@@ -21,6 +21,9 @@ export class FakeService {
   busy = "";
   /** While it is set, the node answers with this error, or not at all. */
   failure: "silent" | { readonly status: number; readonly code: string } | undefined;
+  /** The zone that the node prefers, and how often it was asked for that. */
+  preferredZone: string | undefined;
+  zoneCount = 0;
   #logId = 1;
   /** The history begins after this log id. */
   #oldest = 1;
@@ -42,13 +45,13 @@ export class FakeService {
   }
 
   /** Adds or replaces an instance, by default a passing one. */
-  set(id: string, { host = `${id}.invalid`, port = 80, weight = 100, tags, meta, ...given }: Fields = {}) {
+  set(id: string, { host = `${id}.invalid`, port = 80, weight = 100, tags, meta, zone, ...given }: Fields = {}) {
     if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
     const passing = { mode: "active", health: "passing", sinceMs: 1, definedIndex: 1 } as const;
     const balancing: BalancingState = { ...passing, position: this.#positions.get(id)!, ...given };
     const inUse = balancing.health === "passing";
     const state = inUse ? "passing" : "critical";
-    const instance = { id, host, port, weight, tags, meta, checks: [], inUse, state } as const;
+    const instance = { id, host, port, weight, tags, meta, checks: [], inUse, state, ...(zone && { zone }) } as const;
     return this.publish({ type: "instance", name: this.name, id, instance, balancing, logId: 0 });
   }
 
@@ -103,6 +106,10 @@ export class FakeService {
     if (typeof this.failure === "object") {
       const { status, code } = this.failure;
       return Response.json({ status, code, detail: `error ${code}` }, { status });
+    }
+    if (pathname.endsWith("/live")) {
+      this.zoneCount++;
+      return Response.json({ live: true, preferredZone: this.preferredZone }, { headers: NODE_HEADERS });
     }
     const isOwn = searchParams.get("service") === this.name;
     const data = !isWatch ? {} : pathname.endsWith("/state") ? this.#current(isOwn) : this.#changes(from, isOwn);

@@ -49,11 +49,13 @@ export class CatalogIndex {
     return this.#services.get(`address ${hex}`);
   }
 
-  endpointsOf(service: Service): Endpoints {
+  /** @param preferredZone - of this node, whoever asks. A change of it rebuilds the endpoints. */
+  endpointsOf(service: Service, preferredZone: string | undefined): Endpoints {
     this.#followMembers();
     return this.#endpoints.use(service, "", (last, changes) => {
-      const endpoints = last ?? new Endpoints(this.#nodes);
-      endpoints.update(service, changes);
+      const isValid = last !== undefined && last.preferredZone === preferredZone;
+      const endpoints = isValid ? last : new Endpoints(this.#nodes, preferredZone);
+      endpoints.update(service, isValid ? changes : undefined);
       return endpoints;
     });
   }

@@ -1,10 +1,11 @@
 import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { networkInterfaces } from "node:os";
 import { pipeline } from "node:stream";
 import { TurnScheduler } from "@dister/model/scheduling";
 import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types";
-import { isLoopback } from "@dister/types/internal/addresses";
+import { isLoopback, OwnAddresses } from "@dister/types/internal/addresses";
 import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
 import { NameCache } from "./name-cache.ts";
@@ -25,8 +26,10 @@ export interface DnsComponents {
   readonly clock?: Clock;
   /** Resolves the host names of instances. Without it, such a host is answered with a CNAME, and only if no host has an address. */
   readonly lookup?: NameLookup;
-  /** Returns the zone whose instances the askers on this machine get first. It can change while the server runs. Default: none. */
+  /** Returns the zone in which the answers for this machine's askers stay, while it has enough weight. Default: none. */
   readonly preferredZone?: () => string | undefined;
+  /** Returns the addresses of this machine. Default: those of the system. */
+  readonly interfaces?: () => readonly { readonly address: string }[];
   /** Called when a limit truncates or drops a query, or closes a connection. */
   readonly onLimit?: (limit: DnsLimit) => void;
   /** Called for each reply, with the name of its response code, such as `NXDOMAIN`. */
@@ -68,6 +71,7 @@ export class DnsServer {
   readonly #tcp: Server;
   readonly #clock: Clock;
   readonly #rates: ReplyRates;
+  readonly #ownAddresses: OwnAddresses;
   /** The open TCP connections with their remote addresses, oldest first. */
   readonly #connections = new Map<Socket, string>();
   #udp: UdpSockets | undefined;
@@ -79,8 +83,12 @@ export class DnsServer {
     this.#clock = components.clock ?? systemClock;
     this.#rates = new ReplyRates(this.#clock);
     this.#scheduler = components.scheduler ?? new TurnScheduler(this.#clock);
-    const { backend, rng, lookup } = components;
-    this.#zone = new Zone({ backend, rng, names: lookup && new NameCache(lookup, this.#clock) }, options);
+    const { backend, rng, lookup, preferredZone = () => undefined, interfaces = systemInterfaces } = components;
+    this.#ownAddresses = new OwnAddresses(this.#clock, interfaces);
+    this.#zone = new Zone(
+      { backend, rng, names: lookup && new NameCache(lookup, this.#clock), preferredZone },
+      options,
+    );
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
 
@@ -126,7 +134,9 @@ export class DnsServer {
     };
     if (query.rcode !== undefined) return replyWith({ rcode: query.rcode });
     try {
-      const { resolution, freshness } = await this.#zone.resolve(query.question!, isLocal);
+      const prefersZone =
+        this.#components.preferredZone?.() !== undefined && (isLocal || this.#ownAddresses.has(sender ?? ""));
+      const { resolution, freshness } = await this.#zone.resolve(query.question!, { isLocal, prefersZone });
       // Check the rate only now, so that no other reply is counted between this check and the encoding.
       if (limited !== undefined && this.#rates.isExceeded(limited)) {
         this.#components.onLimit?.("dnsBytesPerSecondMax");
@@ -199,5 +209,14 @@ export class DnsServer {
         if (this.#scheduler.isBusy) await this.#scheduler.next();
       }
     }
+  }
+}
+
+function systemInterfaces(): { readonly address: string }[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+  } catch {
+    // A sandbox can forbid listing the interfaces.
+    return [];
   }
 }

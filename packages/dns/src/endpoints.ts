@@ -1,6 +1,16 @@
 import { SortedList } from "@dister/model/collections";
 import type { Nodes } from "@dister/model/consul-catalog";
-import { hasConsulWeight, inConsulUnit, isAdvertised, isLastResort, usability, weightOf } from "@dister/model/services";
+import {
+  hasConsulWeight,
+  inConsulUnit,
+  isAdvertised,
+  isLastResort,
+  staysInZone,
+  usability,
+  weightOf,
+  ZoneWeights,
+  zoneOf,
+} from "@dister/model/services";
 import type { Service, ServiceInstance } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
 import { type Host, HostSet, hostOf } from "./host.ts";
@@ -20,10 +30,11 @@ export interface Endpoint {
   /** The tags, in lower case. */
   readonly tags: readonly string[];
   readonly isLastResort: boolean;
+  readonly zone: string | undefined;
 }
 
 /** The endpoints of one answer. */
-class Selection {
+class Listing {
   /**
    * The endpoints in the order of their registration. The order must be stable: HAProxy takes only the records that fit into its
    * buffer, and would keep swapping its servers if these differed in each answer.
@@ -31,8 +42,37 @@ class Selection {
   readonly endpoints = new SortedList<Endpoint>((a, b) => a.position - b.position);
   readonly hosts = new HostSet();
 
+  /** @param step - 1 adds an endpoint, -1 removes it. */
+  count(endpoint: Endpoint, step: 1 | -1): void {
+    if (step > 0) this.endpoints.set(endpoint);
+    else this.endpoints.delete(endpoint);
+    // Address records carry no weight, so a host with weight 0 is left out of them.
+    if (endpoint.weight > 0) this.hosts.add(endpoint.host, step * endpoint.weight);
+  }
+
+  /** Whether it may have an answer to a question of this type. A host name can resolve to any type of address. */
+  canAnswer(type: string): boolean {
+    const { byType } = this.hosts;
+    return (type !== "A" && type !== "AAAA") || byType[type].length > 0 || byType.CNAME.length > 0;
+  }
+}
+
+/** The endpoints from which an answer is taken: all of them, or those of the preferred zone. */
+class Selection {
+  readonly all = new Listing();
+  readonly #zone: { readonly name: string; readonly listing: Listing; readonly weights: ZoneWeights } | undefined;
   /** All endpoints for each host and port. As in balancing, an address counts once, with the weight of its newest instance. */
   readonly #byAddress = new Map<string, SortedList<Endpoint>>();
+
+  constructor(zone?: string) {
+    this.#zone = zone === undefined ? undefined : { name: zone, listing: new Listing(), weights: new ZoneWeights() };
+  }
+
+  /** The endpoints of the preferred zone, while answers stay in it. */
+  get ofZone(): Listing | undefined {
+    const zone = this.#zone;
+    return zone !== undefined && staysInZone(zone.weights.shareOf(zone.name)) ? zone.listing : undefined;
+  }
 
   /** @param step - 1 adds an endpoint, -1 removes it. */
   count(endpoint: Endpoint, step: 1 | -1): void {
@@ -49,10 +89,11 @@ class Selection {
   }
 
   #list(endpoint: Endpoint, step: 1 | -1): void {
-    if (step > 0) this.endpoints.set(endpoint);
-    else this.endpoints.delete(endpoint);
-    // Address records carry no weight, so a host with weight 0 is left out of them.
-    if (endpoint.weight > 0) this.hosts.add(endpoint.host, step * endpoint.weight);
+    const zone = this.#zone;
+    this.all.count(endpoint, step);
+    if (zone === undefined) return;
+    zone.weights.add(endpoint.zone, step * endpoint.weight);
+    if (endpoint.zone === zone.name) zone.listing.count(endpoint, step);
   }
 }
 
@@ -62,8 +103,12 @@ function usableAndNewestFirst(a: Endpoint, b: Endpoint): number {
 
 /** The endpoints of a service, or those with a tag. */
 class Tiers {
-  readonly healthy = new Selection();
+  readonly healthy: Selection;
   readonly lastResorts = new Selection();
+
+  constructor(zone: string | undefined) {
+    this.healthy = new Selection(zone);
+  }
 
   count(endpoint: Endpoint, step: 1 | -1): void {
     (endpoint.isLastResort ? this.lastResorts : this.healthy).count(endpoint, step);
@@ -82,6 +127,7 @@ export function dependsOnNode({ consul }: ServiceInstance): boolean {
 
 /** The instances of a service that DNS answers with: the healthy instances or, if there is none, the last resorts. */
 export class Endpoints {
+  readonly preferredZone: string | undefined;
   readonly #nodes: Nodes;
   readonly #counted = new Map<
     string,
@@ -90,14 +136,16 @@ export class Endpoints {
   #heaviest = new SortedList(heaviestFirst);
   /** The number of instances whose weight has Consul's unit. */
   #consulCount = 0;
-  #all = new Tiers();
+  #all: Tiers;
   /** The cached endpoints for each tag, oldest first. */
   readonly #byTag = new Map<string, Tiers>();
   /** The number of endpoints for each tag that contains a dot. */
   readonly #dottedTags = new Map<string, number>();
 
-  constructor(nodes: Nodes) {
+  constructor(nodes: Nodes, preferredZone?: string) {
     this.#nodes = nodes;
+    this.preferredZone = preferredZone;
+    this.#all = new Tiers(preferredZone);
   }
 
   /**
@@ -118,7 +166,7 @@ export class Endpoints {
       return;
     }
     this.#heaviest = new SortedList(heaviestFirst);
-    this.#all = new Tiers();
+    this.#all = new Tiers(this.preferredZone);
     this.#consulCount = 0;
     this.#byTag.clear();
     this.#dottedTags.clear();
@@ -134,10 +182,14 @@ export class Endpoints {
   /**
    * Returns the endpoints for an answer.
    * @param tag - in lower case; undefined selects all.
+   * @param type - of the question. An answer leaves a zone that has no address of this type.
+   * @param prefersZone - whether the asker gets the preferred zone.
    */
-  select(tag: string | undefined): Selection {
+  select(tag: string | undefined, type: string, prefersZone: boolean): Listing {
     const { healthy, lastResorts } = tag === undefined ? this.#all : (this.#byTag.get(tag) ?? this.#addTag(tag));
-    return healthy.hosts.size === 0 && lastResorts.hosts.size > 0 ? lastResorts : healthy;
+    const ofZone = prefersZone ? healthy.ofZone : undefined;
+    if (ofZone?.canAnswer(type)) return ofZone;
+    return healthy.all.hosts.size === 0 && lastResorts.all.hosts.size > 0 ? lastResorts.all : healthy.all;
   }
 
   /** Whether an endpoint has a tag that is a DNS name below this one, as `v1.2` is below `2`. @param tag - in lower case. */
@@ -158,7 +210,7 @@ export class Endpoints {
   }
 
   #addTag(tag: string): Tiers {
-    const tiers = new Tiers();
+    const tiers = new Tiers(this.preferredZone);
     for (const { endpoint } of this.#counted.values()) if (endpoint?.tags.includes(tag)) tiers.count(endpoint, 1);
     if (this.#byTag.size === TAGS_MAX) this.#byTag.delete(this.#byTag.keys().next().value!);
     this.#byTag.set(tag, tiers);
@@ -209,6 +261,7 @@ export class Endpoints {
       weight,
       tags,
       isLastResort: use === "lastResort",
+      zone: zoneOf(instance),
     };
   }
 }

@@ -24,6 +24,8 @@ export interface ZoneComponents {
   readonly rng: Pick<Rng, "next">;
   /** Resolves the host names outside the zone. */
   readonly names: NameCache | undefined;
+  /** Returns the zone of machines, not of DNS, that this node prefers. */
+  readonly preferredZone: () => string | undefined;
 }
 
 interface Question {
@@ -31,11 +33,18 @@ interface Question {
   readonly type: string;
 }
 
+/** Where a question comes from. */
+export interface Asker {
+  /** It has come over loopback. */
+  readonly isLocal: boolean;
+  /** It has come from any address of this machine, and a zone is preferred. */
+  readonly prefersZone: boolean;
+}
+
 /** What all steps of the answer to one question share. */
-interface Search {
+interface Search extends Asker {
   /** The names within the zone that have been looked up, in lower case. */
   readonly seen: Set<string>;
-  readonly isLocal: boolean;
 }
 
 /** A search, with the catalog for the name that it has reached. */
@@ -66,14 +75,16 @@ export class Zone {
   readonly #backend: DnsBackend;
   readonly #rng: Pick<Rng, "next">;
   readonly #names: NameCache | undefined;
+  readonly #preferredZone: ZoneComponents["preferredZone"];
   readonly #options: Required<ZoneOptions>;
   readonly #indexes = new WeakMap<DnsCatalog["state"], CatalogIndex>();
 
-  constructor({ backend, rng, names }: ZoneComponents, options: ZoneOptions) {
+  constructor({ backend, rng, names, preferredZone }: ZoneComponents, options: ZoneOptions) {
     const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
     this.#backend = backend;
     this.#rng = rng;
     this.#names = names;
+    this.#preferredZone = preferredZone;
     this.#options = {
       domains: domains.map((one) => one.toLowerCase().replace(/\.$/, "")),
       datacenter,
@@ -85,15 +96,15 @@ export class Zone {
     if ("state" in backend) this.#indexOf(backend);
   }
 
-  /**
-   * @param isLocal - true if the question comes from this machine.
-   * @throws DisterError if the backend has no state to answer from.
-   */
-  async resolve(question: Question, isLocal: boolean): Promise<{ resolution: Resolution; freshness: Freshness }> {
+  /** @throws DisterError if the backend has no state to answer from. */
+  async resolve(
+    question: Question,
+    { isLocal, prefersZone }: Asker,
+  ): Promise<{ resolution: Resolution; freshness: Freshness }> {
     const { addressesMax } = this.#options;
     const parsed = parseName(question.name, this.#options);
     const catalog = await this.#catalogOf(parsed);
-    const step = { seen: new Set([question.name.toLowerCase()]), isLocal, catalog };
+    const step = { seen: new Set([question.name.toLowerCase()]), isLocal, prefersZone, catalog };
     const resolution = await this.#resolve(question, parsed, step);
     const freshness = catalog.freshness();
     if (addressesMax === 0 || resolution.items === undefined) return { resolution, freshness };
@@ -118,7 +129,7 @@ export class Zone {
 
   async #resolve(question: Question, parsed: ZoneName, step: Step): Promise<Resolution> {
     const { type } = question;
-    const { named, ...resolution } = this.#lookUp(question, parsed, step.catalog);
+    const { named, ...resolution } = this.#lookUp(question, parsed, step);
     if (resolution.items === undefined || type === "CNAME") return resolution;
     const items = named ? await this.#withNames(named, step) : this.#withTargets(resolution.items, type, step);
     return { ...resolution, items };
@@ -184,11 +195,12 @@ export class Zone {
 
   #follow(name: string, type: string, step: Step): Iterable<Item> {
     if (!isNewAlias(name, step.seen)) return [];
-    const { items = [] } = this.#lookUp({ name, type }, parseName(name, this.#options), step.catalog);
+    const { items = [] } = this.#lookUp({ name, type }, parseName(name, this.#options), step);
     return this.#withTargets(items, type, step);
   }
 
-  #lookUp({ name, type }: Question, parsed: ZoneName, catalog: DnsCatalog): Found {
+  #lookUp({ name, type }: Question, parsed: ZoneName, step: Step): Found {
+    const { catalog } = step;
     if (parsed.type === "outside") return this.#reverse({ name, type }, parsed.hex, catalog);
     const { domain } = parsed;
     const soa = soaOf(domain, logIdIndex(catalog.state.appliedLogId()) >>> 0);
@@ -196,15 +208,11 @@ export class Zone {
       const items: Item[] = [[soa], [{ name, type: "NS", data: `ns.${domain}` }]];
       return { ...found(items.filter(([one]) => type === "ANY" || one.type === type)), soa };
     }
-    const resolution = this.#below(
-      parsed,
-      { name, type, domain, datacenter: this.#options.datacenter, ttl: 0 },
-      catalog,
-    );
+    const resolution = this.#below(parsed, { name, type, domain, datacenter: this.#options.datacenter, ttl: 0 }, step);
     return { ...resolution, soa };
   }
 
-  #below(parsed: ZoneName, asked: Asked, catalog: DnsCatalog): Found {
+  #below(parsed: ZoneName, asked: Asked, step: Step): Found {
     switch (parsed.type) {
       case "branch":
         return found([]);
@@ -213,12 +221,12 @@ export class Zone {
         return this.#host(hostOf(own?.address.host ?? ""), asked);
       }
       case "service": {
-        const resolution = this.#service(parsed, asked, catalog);
+        const resolution = this.#service(parsed, asked, step);
         // `eu._tcp.service` reads as a tag of the service `_tcp`, but is also the name above `_db.eu._tcp.service`.
         return resolution.rcode === RCODE.nxDomain && parsed.name.startsWith("_") ? found([]) : resolution;
       }
       case "node":
-        return this.#node(parsed.name, asked, catalog);
+        return this.#node(parsed.name, asked, step.catalog);
       case "addr":
         return this.#host(hostOfHex(parsed.hex), asked);
       default:
@@ -226,14 +234,16 @@ export class Zone {
     }
   }
 
-  #service({ name, tag }: ZoneName & { type: "service" }, question: Asked, catalog: DnsCatalog): Found {
+  #service({ name, tag }: ZoneName & { type: "service" }, question: Asked, { catalog, prefersZone }: Step): Found {
     const index = this.#indexOf(catalog);
     const service = index.service(name);
     if (!isPublic(catalog, service?.name ?? name)) return PROHIBITED;
     if (service === undefined && name !== SERVERS_SERVICE) return MISSING;
     const ofService =
-      service === undefined ? index.servers() : index.endpointsOf(catalog.corrected?.(service) ?? service);
-    const { endpoints, hosts } = ofService.select(tag);
+      service === undefined
+        ? index.servers()
+        : index.endpointsOf(catalog.corrected?.(service) ?? service, this.#preferredZone());
+    const { endpoints, hosts } = ofService.select(tag, question.type, prefersZone);
     if (endpoints.first === undefined) return tag !== undefined && ofService.hasTagBelow(tag) ? found([]) : MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
     if (asked.type !== "SRV") return this.#hosts(hosts, asked, name);

@@ -50,7 +50,7 @@ export type { OutgoingSnapshot, SnapshotSink, SnapshotSource, StateMachine } fro
 export type { ChunksFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
 export type { Lease, Lock } from "./leases/records.ts";
-export { BALANCE_POLICIES, type BalancePolicy } from "./services/balance.ts";
+export { BALANCE_POLICIES, type BalancePolicy, type ZoneReport } from "./services/balance.ts";
 export type { ServiceConfig } from "./services/original.ts";
 export type { Service, ServiceInstance } from "./services/records.ts";
 export type { ServiceSpec } from "./services/service-schema.ts";

@@ -164,7 +164,7 @@ export {
 } from "./machines/records.ts";
 export { isZoneName, ZONE_NAME_RULE } from "./machines/zone-name.ts";
 export type { Consistency, PageQuery } from "./schema/query.ts";
-export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
+export { ANY_ZONE, type BalanceCandidate, type BalanceExplanation } from "./services/balance.ts";
 export type { CheckConfig } from "./services/check-schema.ts";
 export { CHECK_TYPE_NAMES, CHECK_TYPES, type CheckType } from "./services/check-types.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";

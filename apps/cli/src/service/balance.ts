@@ -51,7 +51,7 @@ export async function explainBalance(client: Client, name: string, request: Bala
   const { value, metadata } = await withMetadata((onMetadata) =>
     client.explainBalance(name, { ...options, onMetadata }),
   );
-  const { policy, candidates, draws, chosen } = value;
+  const { policy, candidates, draws, chosen, zone } = value;
   const columns: Column[] = [
     { title: "Id" },
     { title: "Address" },
@@ -59,7 +59,8 @@ export async function explainBalance(client: Client, name: string, request: Bala
     { title: "Effective", align: "right" },
     { title: `Result (${policy})` },
   ];
-  const reply = tableReply({ data: value, columns, rows: candidates.map(rowOf), below: draws, metadata });
+  const below = zone === undefined ? draws : [printable(zone.summary), ...draws];
+  const reply = tableReply({ data: value, columns, rows: candidates.map(rowOf), below, metadata });
   // Without an eligible instance, the exit code is the same as without `--explain`.
   return { ...reply, exitCode: chosen.length === 0 ? EXIT.failed : EXIT.done };
 }

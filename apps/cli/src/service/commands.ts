@@ -279,6 +279,10 @@ export function defineBalance(command: Command, session: Session, textOf: Choice
       accumulating(readMeta),
     )
     .option("--prefer <tags>", "Comma-separated tags in order of preference, for policy first", accumulating(readTags))
+    .option(
+      "--zone <name>",
+      "Stay in this zone while it has enough weight, or with '*' in none; by default as PreferZone says",
+    )
     .addOption(
       new Option("--count <n>", "Return up to n distinct instances").argParser((text) =>
         readInteger(text, 1, LIMITS.balanceCountMax),

@@ -12,6 +12,10 @@ export interface Entry<T> {
   readonly weight: number;
   /** The fraction of its weight that slow start allows: above 0 and at most 1. It is 1 without slow start. */
   readonly slowStartShare: number;
+  /** The candidate's own weight. */
+  readonly fullWeight: number;
+  /** Undefined if the candidate has none, or the balancer prefers none. */
+  readonly zone: string | undefined;
 }
 
 /**
@@ -27,6 +31,8 @@ export type Entries<T> = readonly (Entry<T> | undefined)[];
 export interface Draw {
   /** The list positions of the candidates that this call has already chosen, and must not choose again. */
   readonly taken: ReadonlySet<number>;
+  /** True: while choices stay in a zone, this one is made among the candidates of the other zones. */
+  readonly leavesZone?: boolean | undefined;
   /** Receives the reason for the choice. */
   readonly explain?: ((reason: string) => void) | undefined;
   /** Called for each candidate over its load bound, with load and limit as text. */

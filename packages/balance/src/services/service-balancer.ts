@@ -1,8 +1,8 @@
 import { SortedList } from "@dister/model/collections";
-import { addressKey, isHealthy, isLastResort, stateOf, weightOf } from "@dister/model/services";
+import { addressKey, isHealthy, isLastResort, stateOf, weightOf, zoneOf } from "@dister/model/services";
 import { type BalancePolicy, DisterError } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
-import { type Balancer, type BalancerOptions, createBalancer } from "../balancer.ts";
+import { type BalancerOptions, ListBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
 import type { Explanation } from "../explanation.ts";
 import type { BalancedInstance } from "./balanced-instance.ts";
@@ -16,6 +16,8 @@ export interface Selection {
   readonly meta?: Readonly<Record<string, string>> | undefined;
   /** For policy `first`: tags in order of preference. It excludes no instance. */
   readonly prefer?: readonly string[] | undefined;
+  /** The zone in which choices stay while it has enough weight. */
+  readonly zone?: string | undefined;
 }
 
 /** What one process has observed of the instances, by id. */
@@ -46,9 +48,9 @@ interface BalancedService {
 }
 
 /** Returns a key that is equal for selections that can share a balancer. */
-export function selectionKey({ policy, tags, meta, prefer }: Selection): string {
-  if ((tags ?? meta ?? prefer) === undefined) return policy;
-  return `${policy} ${JSON.stringify([tags, meta, prefer])}`;
+export function selectionKey({ policy, tags, meta, prefer, zone }: Selection): string {
+  const key = (tags ?? meta ?? prefer) === undefined ? policy : `${policy} ${JSON.stringify([tags, meta, prefer])}`;
+  return zone === undefined ? key : `${key} in ${zone}`;
 }
 
 /**
@@ -56,11 +58,12 @@ export function selectionKey({ policy, tags, meta, prefer }: Selection): string 
  * - An address counts once. Of the instances there that pass the filters, only the most preferred or else the last registered is
  *   eligible. The others describe a process that is gone, or another role of the same process.
  * - A local instance is eligible only for a caller on its machine.
- * - If no instance is eligible, it chooses among the last resorts.
+ * - Only eligible instances count for the weight of a zone.
+ * - If no instance is eligible, it chooses among the last resorts, in all zones.
  */
 export class ServiceBalancer<T extends BalancedInstance> {
   readonly service: BalancedService;
-  readonly #balancer: Balancer<Choice<T>>;
+  readonly #balancer: ListBalancer<Choice<T>>;
   readonly #tags: ReadonlySet<string>;
   readonly #meta: readonly (readonly [string, string])[];
   readonly #prefer: readonly string[];
@@ -71,19 +74,19 @@ export class ServiceBalancer<T extends BalancedInstance> {
   readonly #localCounts = new Map<string, number>();
   readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
   /** A second balancer, which chooses among the last resorts. It is updated only while no instance is eligible. */
-  readonly #ofLastResorts: Balancer<Choice<T>>;
+  readonly #ofLastResorts: ListBalancer<Choice<T>>;
   #areLastResortsStale = true;
 
   constructor(
     { rng, nowMs, isCallerAt }: ServiceBalancerComponents,
     service: BalancedService,
-    { policy, tags, meta, prefer }: Selection,
+    { policy, tags, meta, prefer, zone }: Selection,
   ) {
     const slowStart = service.slowStartMs > 0 ? { durationMs: service.slowStartMs } : undefined;
     const idOf = ({ instance }: Choice<T>): string => instance.id;
     this.service = service;
-    this.#balancer = createBalancer([], { policy, idOf, tagOrder: prefer, slowStart, rng, nowMs });
-    this.#ofLastResorts = createBalancer([], { policy, idOf, tagOrder: prefer, rng, nowMs });
+    this.#balancer = new ListBalancer({ policy, idOf, tagOrder: prefer, slowStart, zone, rng, nowMs });
+    this.#ofLastResorts = new ListBalancer({ policy, idOf, tagOrder: prefer, rng, nowMs });
     this.#isCallerAt = isCallerAt;
     this.#tags = new Set(tags);
     this.#prefer = prefer ?? [];
@@ -153,8 +156,18 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return chosen.map(({ instance }) => instance);
   }
 
+  /** Like {@link pickMany}, but while choices stay in a zone, it returns instances of the other zones, or none. */
+  pickElsewhere(count: number, key?: string): T[] {
+    const chosen = ListBalancer.pickElsewhere(this.#current(), count, key);
+    return chosen.map(({ instance }) => instance);
+  }
+
   explain(count?: number, key?: string): Explanation<Choice<T>> {
-    return this.#current().explain(count, key);
+    const current = this.#current();
+    const explanation = current.explain(count, key);
+    // The balancer of the last resorts knows no zone. The other one is empty now, so it chooses nothing.
+    const { zone } = current === this.#balancer ? explanation : this.#balancer.explain(count, key);
+    return { ...explanation, ...(zone && { zone }) };
   }
 
   /** The error for a balancer without an eligible instance. It counts the instances by the reason of their exclusion. */
@@ -169,7 +182,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return new DisterError("DISTER_ERR_NO_HEALTHY_INSTANCE", { name: this.service.name, reason });
   }
 
-  #current(): Balancer<Choice<T>> {
+  #current(): ListBalancer<Choice<T>> {
     if (this.#balancer.size > 0) return this.#balancer;
     if (this.#areLastResortsStale) this.#ofLastResorts.update(this.#withLastResorts());
     this.#areLastResortsStale = false;
@@ -202,6 +215,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
       excluded: this.#exclusion(instance) ?? (ejected?.has(id) ? "ejected" : undefined),
       healthySinceMs: backSinceMs?.get(id),
       tags,
+      zone: zoneOf(instance),
       instance,
     };
     this.#choices.set(id, choice);

@@ -14,6 +14,11 @@ export interface InstanceFilters {
   readonly meta?: Readonly<Record<string, string>> | undefined;
   /** For policy `first`, invalid for others: tags in order of preference. Instances without any of them come last. */
   readonly prefer?: readonly string[] | undefined;
+  /**
+   * The zone in which choices stay while it has at least half the weight of an average zone, or `*` for none. Default: the zone
+   * that the node of this machine prefers (`PreferZone`). The policies `hash` and `first` ignore it.
+   */
+  readonly zone?: string | undefined;
 }
 
 /** Options for choosing an instance within this process: which instances qualify, and the load-balancing policy. */
@@ -31,7 +36,8 @@ export interface BalancerOptions extends ChoiceOptions {
 /** Chooses instances of a service in this process, without a request. It does not keep the process alive. */
 export interface Balancer extends Disposable {
   /**
-   * The eligible instances that match the filters; with policy `first`, in order of preference. If none is eligible, it lists the
+   * The eligible instances that match the filters; with policy `first`, in order of preference. While choices stay in a
+   * zone, it lists only that zone. If none is eligible, it lists the
    * silent instances that serve as a last resort. An instance that is ejected after failed requests stays in the list. The list
    * is empty until the instances are known, and each change creates a new array.
    */
@@ -60,7 +66,7 @@ export interface Balancer extends Disposable {
   close(): void;
 }
 
-export const CHOICE_OPTIONS = ["policy", "tags", "meta", "prefer"] as const;
+export const CHOICE_OPTIONS = ["policy", "tags", "meta", "prefer", "zone"] as const;
 
 export async function openBalancer(
   core: Core,
@@ -179,7 +185,7 @@ export function selectionOf({ policy = "weighted", ...filters }: ChoiceOptions):
  * Validates and copies the filters. An empty filter becomes undefined.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  */
-export function checkedFilters({ tags = [], meta = {}, prefer = [] }: InstanceFilters): InstanceFilters {
+export function checkedFilters({ tags = [], meta = {}, prefer = [], zone }: InstanceFilters): InstanceFilters {
   const isRecord = typeof meta === "object" && meta !== null && !Array.isArray(meta);
   if (!isRecord || Object.values(meta).some((value) => typeof value !== "string")) {
     throw invalid("meta", isRecord ? "another value than a string" : typeof meta, "an object of strings");
@@ -188,6 +194,7 @@ export function checkedFilters({ tags = [], meta = {}, prefer = [] }: InstanceFi
     tags: checkedTags(tags, "tags"),
     meta: Object.keys(meta).length === 0 ? undefined : { ...meta },
     prefer: checkedTags(prefer, "prefer"),
+    zone: zone === undefined ? undefined : checkedName(zone, "zone"),
   };
 }
 

@@ -3,6 +3,7 @@ import { DisterError } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
+import type { NodeZone } from "./node-zone.ts";
 
 type Balancer = ServiceBalancer<FollowedInstance>;
 
@@ -12,6 +13,7 @@ interface Table {
   readonly instances: ReadonlyMap<string, FollowedInstance>;
   readonly slowStartMs: number;
   readonly backSinceMs: ReadonlyMap<string, number> | undefined;
+  readonly nodeZone: Pick<NodeZone, "resolve">;
 }
 
 /** Consecutive failures after which an instance is ejected. */
@@ -22,6 +24,8 @@ const FAILURES_MAX = 5;
  */
 const EJECTION_MS = 10_000;
 const EJECTION_MS_MAX = 60_000;
+/** After this many failed attempts of one request, its retries go to the other zones first, because the whole zone may have failed. */
+const ZONE_ATTEMPTS_MAX = 2;
 
 /**
  * Chooses among this process's copy of a service's instances, with one policy and one set of filters. It follows the same rules
@@ -41,6 +45,13 @@ export class Chooser {
   readonly #ejected = new Map<string, number>();
   /** The earliest time at which an instance that was left out after failed requests is used again. */
   #returnsMs = Number.POSITIVE_INFINITY;
+  /**
+   * Present after so many instances have failed that an ejection was ended early: the time at which it would have ended. Until
+   * then no zone is preferred, because the failing instance would keep choices in its zone.
+   */
+  #ignoresZoneUntilMs: number | undefined;
+  /** The zone that `#balancer` prefers. */
+  #zone: string | undefined;
   #balancer: Balancer;
   /** True if `#balancer` must be reloaded with all instances of the service before its next use. */
   #isStale = true;
@@ -80,9 +91,13 @@ export class Chooser {
    */
   pickOther(tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
     const balancer = this.#current();
-    const chosen = balancer.canPick ? balancer.pickMany(tried.size + 1, key) : [];
+    const isUntried = ({ id }: FollowedInstance): boolean => !tried.has(id);
+    const here = () => (balancer.canPick ? balancer.pickMany(tried.size + 1, key).find(isUntried) : undefined);
+    const elsewhere = () =>
+      this.#zone === undefined ? undefined : balancer.pickElsewhere(tried.size + 1, key).find(isUntried);
+    const chosen = tried.size < ZONE_ATTEMPTS_MAX ? (here() ?? elsewhere()) : (elsewhere() ?? here());
     const id = [...this.#ejected.keys()].find((one) => !tried.has(one));
-    return chosen.find((one) => !tried.has(one.id)) ?? (id === undefined ? undefined : this.#table.instances.get(id));
+    return chosen ?? (id === undefined ? undefined : this.#table.instances.get(id));
   }
 
   /**
@@ -125,15 +140,29 @@ export class Chooser {
   }
 
   #current(): Balancer {
-    const table = this.#table;
-    if (this.#isStale) {
-      if (this.#balancer.service.slowStartMs !== table.slowStartMs) this.#balancer = this.#create();
-      const instances = [...table.instances.values()].sort((a, b) => a.position - b.position);
-      this.#balancer.update(instances, this.#measures());
-      this.#isStale = false;
-    }
+    if (this.#isStale) this.#reload();
     if (this.#ejected.size > 0) this.#endEjections();
+    if (this.#zone !== this.#preferredZone()) this.#reload();
     return this.#balancer;
+  }
+
+  #reload(): void {
+    const table = this.#table;
+    const zone = this.#preferredZone();
+    if (this.#zone !== zone || this.#balancer.service.slowStartMs !== table.slowStartMs) {
+      this.#zone = zone;
+      this.#balancer = this.#create();
+    }
+    const instances = [...table.instances.values()].sort((a, b) => a.position - b.position);
+    this.#balancer.update(instances, this.#measures());
+    this.#isStale = false;
+  }
+
+  #preferredZone(): string | undefined {
+    const untilMs = this.#ignoresZoneUntilMs;
+    if (untilMs !== undefined && this.#core.platform.clock.nowMs() < untilMs) return undefined;
+    this.#ignoresZoneUntilMs = undefined;
+    return this.#table.nodeZone.resolve(this.#selection.zone);
   }
 
   /** Ends the ejections that have expired, and then the oldest ones while more than half of the instances are ejected. */
@@ -143,6 +172,7 @@ export class Chooser {
     if (nowMs < this.#returnsMs && !isTooMany()) return;
     for (const [id, untilMs] of this.#ejected) {
       if (untilMs > nowMs && !isTooMany()) continue;
+      if (untilMs > nowMs) this.#ignoresZoneUntilMs = Math.max(untilMs, this.#ignoresZoneUntilMs ?? 0);
       this.#ejected.delete(id);
       this.#refresh(id);
     }
@@ -169,6 +199,7 @@ export class Chooser {
       this.#ownAddresses ??= this.#core.platform.ownAddresses();
       return this.#ownAddresses.includes(address);
     };
-    return new ServiceBalancer({ rng, nowMs: () => clock.nowMs(), isCallerAt }, { name, slowStartMs }, this.#selection);
+    const selection = { ...this.#selection, zone: this.#zone };
+    return new ServiceBalancer({ rng, nowMs: () => clock.nowMs(), isCallerAt }, { name, slowStartMs }, selection);
   }
 }

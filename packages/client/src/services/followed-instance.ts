@@ -15,5 +15,7 @@ export type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
  */
 export function followed({ balancing, ...event }: InstanceEvent): FollowedInstance | null {
   const instance = event.lastResort ?? event.instance;
-  return instance && { ...instance, ...balancing!, shown: instance };
+  return (
+    instance && { ...instance, ...balancing!, ...(instance.zone && { machineZone: instance.zone }), shown: instance }
+  );
 }

@@ -1,7 +1,7 @@
-import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
-import { isHealthy } from "@dister/model/services";
+import { followsZones, RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
+import { isHealthy, staysInZone, weightOf, ZoneWeights, zoneOf } from "@dister/model/services";
 import { DisterError, LIMITS, type LogId } from "@dister/types";
-import type { WatchEvent } from "@dister/types/internal";
+import { ANY_ZONE, type WatchEvent } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import { checkedName, invalid } from "../connection/settings.ts";
@@ -10,6 +10,7 @@ import { followState } from "../watches/watch-state.ts";
 import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
 import { Chooser } from "./chooser.ts";
 import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
+import { NodeZone } from "./node-zone.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
 /** A table is dropped after this long without use. An unused table without instances is dropped after `IDLE_CHECK_MS`. */
@@ -25,9 +26,11 @@ const CHOOSERS_MAX = 64;
 export class ServiceTables {
   readonly #core: Core;
   readonly #tables = new Map<string, ServiceTable>();
+  readonly #nodeZone: NodeZone;
 
   constructor(core: Core) {
     this.#core = core;
+    this.#nodeZone = new NodeZone(core);
   }
 
   /**
@@ -38,11 +41,18 @@ export class ServiceTables {
     if (checkedName(name, "service") === "*" || name.length > LIMITS.nameCharsMax) {
       throw invalid("service", name.slice(0, 80), "the name of one service");
     }
-    const table = this.#tables.get(name) ?? new ServiceTable(this.#core, name, () => this.#tables.delete(name));
+    const table =
+      this.#tables.get(name) ??
+      new ServiceTable(this.#core, name, { nodeZone: this.#nodeZone, onDropped: () => this.#tables.delete(name) });
     this.#tables.set(name, table);
     table.acquire();
     return table;
   }
+}
+
+interface TableOwner {
+  readonly nodeZone: NodeZone;
+  readonly onDropped: () => void;
 }
 
 /**
@@ -53,6 +63,7 @@ export class ServiceTables {
  */
 export class ServiceTable {
   readonly name: string;
+  readonly nodeZone: NodeZone;
   readonly retryBudget = new RetryBudget();
   /**
    * Functions that are called after each change of the instances. They run before this process acknowledges the change to a
@@ -86,9 +97,11 @@ export class ServiceTable {
   #idleMs = 0;
   #isClosed = false;
 
-  constructor(core: Core, name: string, onDropped: () => void) {
+  constructor(core: Core, name: string, { nodeZone, onDropped }: TableOwner) {
     const { tasks, platform, settings } = core;
     this.name = name;
+    this.nodeZone = nodeZone;
+    nodeZone.observers.add(this.#notify);
     this.#core = core;
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
     this.#acknowledgments = new Acknowledgments(core, name, this);
@@ -98,6 +111,7 @@ export class ServiceTable {
       await this.#untilUnused(signal);
       this.#isClosed = true;
       this.#waited.abort();
+      nodeZone.observers.delete(this.#notify);
       onDropped();
       await Promise.all([following.stop(), acknowledging.stop()]);
     });
@@ -164,8 +178,10 @@ export class ServiceTable {
    * because their requests have failed.
    */
   list(selection: Selection): FollowedInstance[] {
-    const ordered = { ...selection, policy: "first" } as const;
-    return this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
+    const ordered = { ...selection, policy: "first", zone: ANY_ZONE } as const;
+    const all = this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
+    const zone = followsZones(selection.policy) ? this.nodeZone.resolve(selection.zone) : undefined;
+    return zone === undefined ? all : preferringZone(all, zone);
   }
 
   report(selection: Selection, id: string, isSuccess: boolean): void {
@@ -190,8 +206,13 @@ export class ServiceTable {
 
   #pending(): Promise<unknown> | undefined {
     if (!this.#waited.signal.aborted) return this.#whenWaited;
-    return this.#logId === undefined || this.#isClosed ? undefined : this.#acknowledgments.confirmed();
+    if (this.#logId === undefined || this.#isClosed) return undefined;
+    return this.#acknowledgments.confirmed() ?? this.nodeZone.firstReply;
   }
+
+  readonly #notify = (): void => {
+    for (const observer of this.observers) observer();
+  };
 
   #chooser(selection: Selection, key = selectionKey(selection)): Chooser {
     const chooser = this.#choosers.get(key) ?? new Chooser(this.#core, this, selection);
@@ -214,7 +235,8 @@ export class ServiceTable {
       else this.#apply(changes);
       this.#logId = logId;
       this.#waited.abort();
-      if (changes?.length !== 0) for (const observer of this.observers) observer();
+      if (changes?.length !== 0) this.#notify();
+      this.nodeZone.refresh();
       this.#acknowledgments.changed();
     }
   }
@@ -222,6 +244,7 @@ export class ServiceTable {
   #load(events: readonly WatchEvent[]): void {
     const instances = events.flatMap((event) => (event.type === "instance" && followed(event)) || []);
     this.#instances = new Map(instances.map((instance) => [instance.id, instance]));
+    if (instances.some((instance) => zoneOf(instance) !== undefined)) this.nodeZone.follow();
     this.#nextPosition = (instances.at(-1)?.position ?? -1) + 1;
     this.#setSlowStart(events.find((event) => event.type === "settings")?.settings?.slowStartMs ?? 0);
     this.#recoveries?.update(instances);
@@ -242,6 +265,7 @@ export class ServiceTable {
     const previous = this.#instances.get(id) ?? null;
     if (instance === null) this.#instances.delete(id);
     else this.#instances.set(id, instance);
+    if (instance !== null && zoneOf(instance) !== undefined) this.nodeZone.follow();
     const { position } = instance ?? {};
     const keepsOrder =
       position === undefined || (previous ? position === previous.position : position >= this.#nextPosition);
@@ -289,4 +313,11 @@ export class ServiceTable {
     const details = { name: this.name, reason: `its instances are not known yet: ${text}` };
     return new DisterError("DISTER_ERR_NO_HEALTHY_INSTANCE", details, { cause });
   }
+}
+
+/** Returns the instances of a zone if choices stay in it, and otherwise all. @param instances - all that can be chosen. */
+function preferringZone(instances: FollowedInstance[], zone: string): FollowedInstance[] {
+  const weights = new ZoneWeights();
+  for (const instance of instances) if (isHealthy(instance)) weights.add(zoneOf(instance), weightOf(instance));
+  return staysInZone(weights.shareOf(zone)) ? instances.filter((instance) => zoneOf(instance) === zone) : instances;
 }

@@ -49,4 +49,5 @@ export { ServiceIndex } from "./service-index.ts";
 export { hasFailed, type InstanceHealth, serviceProblems } from "./service-problems.ts";
 export { ServiceState } from "./service-state.ts";
 export { hasConsulWeight, inConsulUnit, type Weighted, weightOf } from "./weights.ts";
+export { staysInZone, type ZoneShare, ZoneWeights } from "./zone-weights.ts";
 export { zoneOf, zoneOfMachine } from "./zones.ts";

@@ -35,6 +35,8 @@ interface Outgoing extends Pick<ApiRequest, "operation" | "query" | "numberedId"
   readonly secret: string | undefined;
   readonly body?: Uint8Array;
   readonly requestId?: unknown;
+  /** The zone to prefer in balancing. */
+  readonly zone?: string | undefined;
   /** Set for a long poll: how long the server may hold the request, and the signal that cancels the wait. */
   readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
   /** Time limit for all attempts together, in milliseconds. Default: the configured limit. */

@@ -107,7 +107,7 @@ async function clusterStatus({ forwarder, heartbeat }: ClientParts, call: Call) 
 }
 
 /** Returns the handler that forwards an operation to a server. Equal long polls share one request, and the bytes of its reply. */
-function forwarding({ reads, forwarder, clock }: ClientParts) {
+function forwarding({ reads, forwarder, zones, clock }: ClientParts) {
   const polls = new SharedReads<Reply>();
   return async (call: Call, sent?: unknown): Promise<unknown> => {
     const { operation, query, caller } = call.request;
@@ -115,7 +115,8 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
     // Only commands have ids. They go to the server as the caller has sent them.
     const { requestId, numberedId }: Partial<ApiRequest> = call.requestId === undefined ? {} : call.request;
     const { fingerprint } = call;
-    const request = { operation, query, body, secret: caller.secret, requestId, numberedId, fingerprint };
+    const asked = operation.startsWith("balance.") ? withZoneApart(call, zones) : { query };
+    const request = { operation, ...asked, body, secret: caller.secret, requestId, numberedId, fingerprint };
     const endMs = clock.nowMs() + call.waitMs;
     const poll = async (signal: AbortSignal): Promise<Reply> => {
       const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });
@@ -137,4 +138,10 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
     call.metadata = metadata;
     return replyData(reply);
   };
+}
+
+/** Returns the valid query of a balancing call without `zone`, and the zone that this node prefers for the call. */
+function withZoneApart(call: Call, zones: ClientParts["zones"]): { query: unknown; zone: string | undefined } {
+  const { zone, ...query } = call.request.query as { readonly zone?: string };
+  return { query, zone: zones.of(call, zone) };
 }

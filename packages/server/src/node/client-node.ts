@@ -22,6 +22,7 @@ import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
 import { CALL_BYTES } from "../dispatch/call-account.ts";
+import { CallerZones } from "../dispatch/caller-zones.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent } from "../features/agents/agent.ts";
@@ -158,7 +159,8 @@ export class ClientNode {
     this.relay = relay;
     const corrections = clientCorrections(components, { agent, heartbeat, cache });
     this.#corrections = corrections;
-    const parts = { reads, corrections, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
+    const zones = new CallerZones(components, () => agent.preferredZone);
+    const parts = { reads, corrections, forwarder, heartbeat, operations, metrics, self, network, zones, rng, clock };
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) => {
       const sent = settings.isUnencrypted ? undefined : secret;

@@ -8,6 +8,7 @@ import type { MembershipManager } from "../cluster/membership/membership-manager
 import type { Accounts } from "../dispatch/accounts.ts";
 import { MemberAuthorizer } from "../dispatch/authorizer.ts";
 import type { Handlers } from "../dispatch/call.ts";
+import { CallerZones } from "../dispatch/caller-zones.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { RecentAudit } from "../dispatch/recent-audit.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
@@ -100,12 +101,22 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { group } = identity.current;
   const serviceReads = memberServiceReads(state, reads);
   const corrections = memberCorrections(components, { member, agents });
+  const zones = new CallerZones(components, () => agents.own.preferredZone);
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, writes, hasStateVersion, claims, member, peers, clock }),
-    ...serviceHandlers({ ...components, reads: serviceReads, corrections, member, writes, watches, propagation }),
+    ...serviceHandlers({
+      ...components,
+      reads: serviceReads,
+      corrections,
+      zones,
+      member,
+      writes,
+      watches,
+      propagation,
+    }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
     ...tokenHandlers({ members, hasStateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
@@ -113,7 +124,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads, writes, hasStateVersion }),
     ...adminHandlers({ ...components, ...cluster, clients, watches, reads, backups, corrections }),
-    ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
+    ...nodeHandlers({ health: () => memberHealth(member), metrics, self, zones }),
   };
 
   const dispatcher: Dispatcher = new Dispatcher({

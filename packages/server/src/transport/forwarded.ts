@@ -1,4 +1,12 @@
-import { type Clock, DisterError, isDisterError, type LogId, type NodeInfo, type Scheduler } from "@dister/types";
+import {
+  type Clock,
+  DisterError,
+  isDisterError,
+  LIMITS,
+  type LogId,
+  type NodeInfo,
+  type Scheduler,
+} from "@dister/types";
 import {
   type AdapterReply,
   type AdapterRequest,
@@ -35,6 +43,8 @@ const ForwardedSchema = z.object({
   fingerprint: z.int().min(0).optional(),
   attemptId: z.string().optional(),
   waitMsMax: z.number().min(0).optional(),
+  /** The zone to prefer in balancing. A server of 0.6.0 ignores it here, but would refuse it in the query. */
+  zone: z.string().min(1).max(LIMITS.nameCharsMax).optional(),
   /** The server answers after it has applied this log id, so that the readers of a client node never see an older state. */
   minLogId: z.int().min(0),
 });
@@ -146,7 +156,8 @@ export class ForwardedRequests {
     const close = (): void =>
       gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
     const account = new CallAccount(this.#parts.accounts, { key: client, close }, bytes.length - body.length);
-    const caller: Caller = { secret: head.secret, address: from.ip, channel: "peer" };
+    const zone = "operation" in head ? head.zone : undefined;
+    const caller: Caller = { secret: head.secret, address: from.ip, channel: "peer", zone };
     const received = { body, from, caller, account, gone };
     this.#clients.set(closed, client);
     client.open.set(head.id, gone);

@@ -2,4 +2,5 @@
 
 export { HOST_NAME, urlAddress, writtenAddress } from "./host-and-port.ts";
 export { isLoopback } from "./loopback.ts";
+export { OwnAddresses } from "./own-addresses.ts";
 export { isOwnMachine } from "./own-machine.ts";

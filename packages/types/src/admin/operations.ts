@@ -75,7 +75,13 @@ export const ADMIN_OPERATIONS = {
   }),
   "node.live": operation({
     summary: "Reports whether the process responds",
-    reply: z.object({ live: z.literal(true) }),
+    reply: z.object({
+      live: z.literal(true),
+      preferredZone: z
+        .string()
+        .exactOptional()
+        .describe("With `PreferZone`, for a caller on the node's machine: its zone."),
+    }),
     rights: "none; the call needs no token",
     needs: "public",
   }),

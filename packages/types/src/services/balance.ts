@@ -8,6 +8,23 @@ export const BALANCE_POLICIES = Object.freeze(["weighted", "round-robin", "hash"
  */
 export type BalancePolicy = (typeof BALANCE_POLICIES)[number];
 
+/** In place of the name of a zone: no zone is preferred. */
+export const ANY_ZONE = "*";
+
+/** Why a choice has stayed in the caller's zone, or has left it. The weights are those of eligible instances, before slow start. */
+export interface ZoneReport {
+  /** The caller's zone. */
+  readonly name: string;
+  /** True if only this zone was chosen from. */
+  readonly stays: boolean;
+  /** The weight in this zone. */
+  readonly weight: number;
+  /** The average weight of the zones that have any. */
+  readonly averageWeight: number;
+  /** The fields above as a sentence. */
+  readonly summary: string;
+}
+
 /** How one instance of a service fared in a choice. */
 export interface BalanceCandidate {
   /** The instance's id. */
@@ -40,4 +57,6 @@ export interface BalanceExplanation {
   readonly totalWeight: number;
   /** One sentence that explains each of `chosen`, or a single sentence if nothing was chosen. */
   readonly draws: readonly string[];
+  /** Absent if no zone was preferred. */
+  readonly zone?: ZoneReport;
 }

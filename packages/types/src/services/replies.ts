@@ -133,7 +133,7 @@ export const BalanceExplanationSchema: z.ZodType<BalanceExplanation> = z.object(
         .string()
         .nullable()
         .describe(
-          "Why the instance cannot be chosen: `critical`, `unknown`, `draining`, `maintenance`, `absent`, `loopback only`, `duplicate`, or `weight 0`.",
+          "Why the instance cannot be chosen: `critical`, `unknown`, `draining`, `maintenance`, `absent`, `loopback only`, `duplicate`, `weight 0`, or `other zone`.",
         ),
       chosen: count.nullable().describe("Its position among the chosen instances, from 1."),
       summary: z.string().describe("The same facts as text."),
@@ -141,4 +141,14 @@ export const BalanceExplanationSchema: z.ZodType<BalanceExplanation> = z.object(
   ),
   totalWeight: z.number().describe("Sum of the effective weights."),
   draws: listOf(z.string()).describe("One sentence for each choice, or one if there was none."),
+  zone: z
+    .object({
+      name: z.string(),
+      stays: z.boolean().describe("Only this zone was chosen from."),
+      weight: z.number().describe("The weight of its eligible instances, before slow start."),
+      averageWeight: z.number().describe("The average of the zones that have any weight."),
+      summary: z.string().describe("The same facts as a sentence."),
+    })
+    .exactOptional()
+    .describe("The preferred zone, if there is one."),
 });

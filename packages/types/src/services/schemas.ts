@@ -193,6 +193,14 @@ export const BalanceQuerySchema = z
       .transform(splitTags)
       .optional()
       .describe("With policy first: comma-separated tags in order of preference. It excludes no instance."),
+    zone: z
+      .string()
+      .min(1)
+      .max(LIMITS.nameCharsMax)
+      .optional()
+      .describe(
+        "Stays in this zone while it has enough weight; `*`: in none. Default: with `PreferZone`, the node's zone for a caller on its machine. The policies hash and first ignore it.",
+      ),
   })
   .superRefine(({ policy, key, prefer }, context) => {
     if (policy !== "first" && prefer !== undefined) {

@@ -23,6 +23,8 @@ export interface Caller {
    * - `peer`: forwarded by a client node, which has verified the original channel.
    */
   readonly channel: "loopback" | "proxy" | "tls" | "plain" | "peer";
+  /** With the channel `peer`: the zone that the client node prefers for this request. */
+  readonly zone?: string | undefined;
   /** Present in a request that a client node has relayed. */
   readonly attempt?: RelayedAttempt | undefined;
 }

@@ -117,7 +117,7 @@ const BUGS: readonly ClientMutation[] = [
     rule: "balancer-shares",
     workload: "services",
     file: "services/chooser.ts",
-    find: "slowStartMs }, this.#selection)",
+    find: "slowStartMs }, selection)",
     replace: 'slowStartMs }, { policy: "first" })',
   },
   {

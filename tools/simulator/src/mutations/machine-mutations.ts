@@ -40,8 +40,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "DNS answers only with healthy instances",
     rule: "healthy-instances",
     file: "dns/src/endpoints.ts",
-    find: "? lastResorts : healthy",
-    replace: "? healthy : healthy",
+    find: "? lastResorts.all : healthy.all",
+    replace: "? healthy.all : healthy.all",
   },
   {
     name: "address-not-checked",

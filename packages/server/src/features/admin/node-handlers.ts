@@ -1,6 +1,7 @@
 import { DisterError, type ErrorCode, type NodeId } from "@dister/types";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { Handlers } from "../../dispatch/call.ts";
+import type { CallerZones } from "../../dispatch/caller-zones.ts";
 import type { Metrics } from "../../metrics/metrics.ts";
 import { openApiDocument } from "./openapi.ts";
 
@@ -17,16 +18,20 @@ interface NodeParts {
   readonly health: () => Health;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
+  readonly zones: CallerZones;
 }
 
 /**
  * Returns the handlers for the operations about a node itself, in any role. The health probes use only local memory, so they are
  * always fast.
  */
-export function nodeHandlers({ health, metrics, self }: NodeParts): Handlers<"node"> {
+export function nodeHandlers({ health, metrics, self, zones }: NodeParts): Handlers<"node"> {
   let document: Record<string, unknown> | undefined;
   return {
-    "node.live": () => ({ live: true }),
+    "node.live": (_input, call) => {
+      const preferredZone = zones.of(call);
+      return { live: true, ...(preferredZone !== undefined && { preferredZone }) };
+    },
     "node.ready": () => {
       const { leader, reason, code } = health();
       if (reason !== null) throw new DisterError(code, { ready: false, leader }, { message: reason });

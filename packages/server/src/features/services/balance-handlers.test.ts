@@ -5,6 +5,7 @@ import { OPERATIONS } from "@dister/types/internal/api";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
+import { CallerZones } from "../../dispatch/caller-zones.ts";
 import { balanceHandlers } from "./balance-handlers.ts";
 import type { ServiceReads } from "./service-reads.ts";
 
@@ -14,6 +15,7 @@ const alive = { health: "passing" } as const;
 /** The handlers with a controllable service. */
 class Bench {
   service: Service | undefined = serviceOf({ name: "db", instances }, alive);
+  preferredZone: string | undefined;
   readonly #handlers: Handlers<"balance">;
 
   constructor() {
@@ -23,7 +25,9 @@ class Bench {
       onServiceChanged: () => undefined,
     };
     const parts = { reads, network: { interfaces: () => [] }, rng: new SeededRng(1), clock: new ManualClock() };
-    this.#handlers = balanceHandlers({ ...parts, corrections: { corrected: (stored) => stored } });
+    const network = { interfaces: () => [{ address: "192.0.2.1", prefixLength: 24, internal: false }] };
+    const zones = new CallerZones({ network, clock: parts.clock }, () => this.preferredZone);
+    this.#handlers = balanceHandlers({ ...parts, zones, corrections: { corrected: (stored) => stored } });
   }
 
   change(id: string, to: Partial<ServiceInstance>): void {
@@ -35,7 +39,7 @@ class Bench {
   async get(
     operation: "balance.explain" | "balance.pickMany",
     text: string,
-    caller?: Partial<Caller>,
+    caller: Partial<Caller> = { channel: "loopback" },
   ): Promise<unknown> {
     const query = OPERATIONS[operation].query.parse(Object.fromEntries(new URLSearchParams(`name=db&${text}`)));
     const handler = this.#handlers[operation];
@@ -84,3 +88,44 @@ it.each([
     expect(chosen).toMatchObject({ items: ids.map((id) => ({ id })) });
   },
 );
+
+it.each<[Partial<Caller>, string, string]>([
+  [{ channel: "loopback" }, "", "a"],
+  [{ channel: "tls", address: "192.0.2.1" }, "", "a"],
+  [{ channel: "plain", address: "::ffff:192.0.2.1" }, "", "a"],
+  [{ channel: "tls", address: "192.0.2.2" }, "", "abc"],
+  [{ channel: "proxy", address: "127.0.0.1" }, "", "abc"],
+  [{ channel: "peer", address: "127.0.0.1" }, "", "abc"],
+  [{ channel: "peer", address: "127.0.0.1", zone: "west" }, "", "b"],
+  [{ channel: "loopback" }, "zone=*", "abc"],
+  [{ channel: "loopback" }, "zone=west", "b"],
+  [{ channel: "tls", address: "192.0.2.2" }, "zone=west", "b"],
+  [{ channel: "loopback" }, "zone=north", "abc"],
+  [{ channel: "loopback" }, "policy=first", "abc"],
+  [{ channel: "loopback" }, "policy=hash&key=k", "abc"],
+])("a node in the zone east answers %j, who asks for '%s', with %s", async (caller, query, ids) => {
+  const bench = new Bench();
+  bench.preferredZone = "east";
+  bench.change("a", { machineZone: "east" });
+  bench.change("b", { machineZone: "east", meta: { zone: "west" } });
+  // Both balancers are in the cache first.
+  await bench.get("balance.pickMany", "count=9");
+  await bench.get("balance.pickMany", "count=9", { channel: "proxy" });
+  const { items } = (await bench.get("balance.pickMany", `count=9&${query}`, caller)) as { items: { id: string }[] };
+  expect(
+    items
+      .map(({ id }) => id)
+      .sort()
+      .join(""),
+  ).toBe(ids);
+});
+
+it("last resorts are taken from all zones, and the explanation says why", async () => {
+  const bench = new Bench();
+  bench.preferredZone = "east";
+  for (const id of "abc") bench.change(id, { health: "unreachable", machineZone: id === "a" ? "east" : "west" });
+  expect(await bench.get("balance.explain", "count=9")).toMatchObject({
+    chosen: { length: 3 },
+    zone: { stays: false, summary: "The choice is among all zones: zone east has no eligible weight." },
+  });
+});

@@ -5,6 +5,7 @@ import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
 import type { BalanceExplanation, Caller, OperationInput } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { CallerZones } from "../../dispatch/caller-zones.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
 import { foundService, type ServiceReads } from "./service-reads.ts";
 
@@ -13,6 +14,7 @@ export interface BalanceParts {
   /** Corrects a service in an outage. */
   readonly corrections: { corrected(stored: Service): Service };
   readonly network: Pick<HostNetwork, "interfaces">;
+  readonly zones: CallerZones;
   readonly rng: Rng;
   readonly clock: Clock;
 }
@@ -20,20 +22,21 @@ export interface BalanceParts {
 type BalanceQuery = OperationInput<"balance.pick">["query"];
 
 /** Selects healthy instances of a service from the local state, which can be slightly stale. */
-export function balanceHandlers({ reads, corrections, network, rng, clock }: BalanceParts): Handlers<"balance"> {
+export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
+  const { reads, corrections, network, zones, rng, clock } = parts;
   const balancers = new ServiceBalancers(rng, clock);
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
   const choose = async <T>(
-    { name, policy, tags, meta, prefer }: BalanceQuery,
+    { name, policy, tags, meta, prefer, zone }: BalanceQuery,
     call: Call,
     use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
     const answer = await reads.service(name, "local", call);
     call.accept(answer);
     const service = corrections.corrected(foundService(name, answer));
-    const selection = { policy, tags, meta, prefer };
-    // All callers share one balancer, except those whose machine has a local instance.
+    const selection = { policy, tags, meta, prefer, zone: zones.of(call, zone) };
+    // All callers with one selection share a balancer, except those whose machine has a local instance.
     const shared = balancers.of(service, selection);
     if (shared.localMachines.size === 0) return use(shared);
     const machine = machineAddresses(call.auth.caller, network).find((address) => shared.localMachines.has(address));
@@ -62,6 +65,7 @@ function shown({
   candidates,
   totalWeight,
   draws,
+  zone,
 }: Explanation<Choice<ServiceInstance>>): BalanceExplanation {
   return {
     policy,
@@ -82,5 +86,6 @@ function shown({
     }),
     totalWeight,
     draws,
+    ...(zone && { zone }),
   };
 }

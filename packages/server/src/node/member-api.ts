@@ -1,4 +1,4 @@
-import { logIdIndex } from "@dister/types";
+import { logIdIndex, type Membership } from "@dister/types";
 import type { MemberEvent } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
@@ -138,15 +138,52 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const httpParts = { dispatcher, accounts, scheduler, clock, logger };
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+  const served = { dispatcher, agents, clients, writes, members, subscriptions, propagation };
+  const peerHandlers = memberPeerHandlers(components, cluster, served);
+  const backend = new MemberBackend({ ...components, ...cluster, reads, control, writes, propagation, corrections });
+
+  /** Ends all waits, and completes the other requests. */
+  const close = async (): Promise<void> => {
+    clients.stop();
+    agents.server.stop();
+    watches.stop();
+    subscribers.stop();
+    subscriptions.stop();
+    await http.close();
+    corrections.stop();
+    agents.stop();
+  };
+  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, corrections, close };
+}
+
+interface PeerHandlerParts {
+  readonly dispatcher: Dispatcher;
+  readonly agents: MemberAgents;
+  readonly clients: ClientNodes;
+  readonly writes: Writes;
+  readonly members: () => Membership["members"];
+  readonly subscriptions: Subscriptions;
+  readonly propagation: PropagationTracker;
+}
+
+/** Returns the handlers for the calls that client nodes and other members make to the API. */
+function memberPeerHandlers(
+  { state, scheduler, clock }: NodeComponents,
+  { member, metrics, accounts }: ClusterParts,
+  { dispatcher, agents, clients, writes, members, subscriptions, propagation }: PeerHandlerParts,
+) {
   const forwarded = new ForwardedRequests({
-    ...httpParts,
+    dispatcher,
+    accounts,
+    scheduler,
+    clock,
     metrics,
     state,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
     adapter: (needsLeader) => agents.relayedTo(needsLeader),
     agents: agents.server,
   });
-  const peerHandlers = {
+  return {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
     ...agents.handlers,
     "client.cancel": (request, _from, closed) => forwarded.cancel(request, closed),
@@ -163,20 +200,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "subscribers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "subscribers.list": (target) => propagation.listHere(target),
   } satisfies Partial<PeerHandlers>;
-  const backend = new MemberBackend({ ...components, ...cluster, reads, control, writes, propagation, corrections });
-
-  /** Ends all waits, and completes the other requests. */
-  const close = async (): Promise<void> => {
-    clients.stop();
-    agents.server.stop();
-    watches.stop();
-    subscribers.stop();
-    subscriptions.stop();
-    await http.close();
-    corrections.stop();
-    agents.stop();
-  };
-  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, corrections, close };
 }
 
 /** Creates the parts that know who follows a key or a service, and that wait for them in a drain. */

@@ -277,6 +277,16 @@ describe("status", () => {
     }
   });
 
+  test("shows what the node has corrected in an outage", async () => {
+    const corrections = { count: 3, instances: [{ service: "web", id: "a", reason: "checkFails" }] };
+    api.on("GET /api/v1/cluster/status", { ...STATUS, corrections });
+    await dister("status");
+    expect(io.out).toContain(
+      "answers  stale; this node has corrected 3 instances by what it can see itself\n" +
+        "         web/a fails a check on this machine\n         2 more\n",
+    );
+  });
+
   test("--json prints the complete reply", async () => {
     api.on("GET /api/v1/cluster/status", STATUS);
     expect(await dister("status", "--json")).toBe(0);

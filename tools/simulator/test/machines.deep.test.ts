@@ -14,6 +14,7 @@ test("20 runs with agents violate no rule, have every story, and can be repeated
     "power losses",
     "reboots in maintenance",
     "failovers",
+    "lost zones",
   ];
   const storms = ["cuts of all agents", "hanging agents", "restarts of an agent", "answers without a passing instance"];
   expect([...stories, ...storms].filter((name) => !results.some(({ counts }) => name in counts))).toEqual([]);

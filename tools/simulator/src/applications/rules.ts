@@ -74,6 +74,8 @@ export const MACHINE_RULES = [
   "failover",
   "second-way",
   "true-drains",
+  "lost-zones",
+  "reunions",
 ] as const;
 
 /** The rules of the workload `health`. */

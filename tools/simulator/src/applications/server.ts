@@ -71,6 +71,8 @@ export class Server {
   hasPower = true;
   /** How it runs health checks from its next start. */
   checks: NonNullable<MemberNodeOptions["checks"]> = WITHOUT_PROGRAMS;
+  /** Its zone from its next start. */
+  zone: string | undefined;
   readonly #parts: ServerParts;
   readonly #log: MemoryLogStore;
   readonly #fileSystem = new MemoryFileSystem();
@@ -123,6 +125,7 @@ export class Server {
       peers: [],
       raft: RAFT,
       checks: this.checks,
+      ...(this.zone !== undefined && { agent: { meta: { zone: this.zone } } }),
       api: { host: address.host, port: 0, hosts: [], origins: [] },
       onFatal: fail,
     });

@@ -9,7 +9,7 @@ import { type Check, DEFAULT_PORTS } from "@dister/types/internal";
 import { Route } from "../applications/connection.ts";
 import { Host } from "../applications/host.ts";
 import { SimulatedPlatform } from "../applications/platform.ts";
-import { DIRECTORY, GROUP, schedulerOf } from "../applications/server.ts";
+import { DIRECTORY, GROUP, type Server, schedulerOf } from "../applications/server.ts";
 import { Transport } from "../applications/transport.ts";
 import { textOf, type World } from "../applications/world.ts";
 import { type ProbeResult, RESULTS } from "../simulation/probe-results.ts";
@@ -36,9 +36,15 @@ export class AgentMachine {
   /** The service files, by their names. */
   readonly files = new Map<string, unknown>();
   /** Returns the result of a check that the agent runs. */
-  probe = ({ port }: Check): ProbeResult => RESULTS[this.listening.has(Number(port)) ? "passed" : "refused"];
+  probe = ({ port }: Check): ProbeResult | Promise<ProbeResult> =>
+    RESULTS[this.listening.has(Number(port)) ? "passed" : "refused"];
   readonly hasPower = true;
   address: string;
+  /** Its settings from the next start of its agent. */
+  zone: string | undefined;
+  preferZone = false;
+  /** The machines that its agent is told of, beyond the real ones. */
+  furtherCount = 0;
   running: Running | undefined;
   transport: Transport | undefined;
   readonly #world: World;
@@ -86,18 +92,20 @@ export class AgentMachine {
     const peer = cluster.network.join(() => ({ ...self.info(), ip: this.address }));
     const parts = { clock: host.clock, scheduler: schedulerOf(host, rng), rng, logger: NO_LOGGER };
     const interfaces = () => [{ address: this.address, prefixLength: 24, internal: false }];
+    this.furtherCount = rng.pick([0, 0, 60, 1_000]);
     const node = new ClientNode({
       ...parts,
       identity,
       self,
       transport: peer,
-      rpc: inFleet(inProcess(peer, host), rng.pick([0, 0, 60, 1_000])),
+      rpc: inFleet(inProcess(peer, host), this.furtherCount),
       network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
       createApi: (api) => (this.transport = new Transport(api, host, DEFAULT_PORTS.api)),
       peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
       api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] },
       agent: {
         leaseMs: this.leaseMs,
+        ...(this.zone !== undefined && { meta: { zone: this.zone }, preferZone: this.preferZone }),
         place: { directory: "1", boot: this.#boot },
         directory: { isSet: false, read: async () => (own) => instancesOfDirectory(this.files, own) },
       },
@@ -146,11 +154,11 @@ export class AgentMachine {
   }
 
   /** Drops all packets between this machine and the servers for a time. Cuts can overlap. */
-  async cut(durationMs: number): Promise<void> {
+  async cut(durationMs: number, from: readonly Server[] = this.#world.cluster.servers): Promise<void> {
     const { simulation, cluster } = this.#world;
     const { network } = cluster;
     const { nodeId } = this.#identity.current;
-    const servers = cluster.servers.map(({ member }) => member.id);
+    const servers = from.map(({ member }) => member.id);
     this.#cutCount++;
     for (const server of servers) {
       network.cut(nodeId, server);

@@ -1,12 +1,14 @@
 import { isAbsent, isHealthy } from "@dister/model/services";
 import type { Check, InstanceMode } from "@dister/types/internal";
 import type { Rule } from "../applications/rules.ts";
+import type { Server } from "../applications/server.ts";
 import type { World } from "../applications/world.ts";
-import { RESULTS } from "../simulation/probe-results.ts";
+import { type ProbeResult, RESULTS } from "../simulation/probe-results.ts";
 import type { Random } from "../simulation/random.ts";
 import { AgentMachine } from "./agent-machine.ts";
 import { failOver } from "./failover.ts";
 import { drainBeforeOutage, pauseFollower } from "./lost-servers.ts";
+import { LostZone } from "./lost-zone.ts";
 import { KINDS, type Planned, runCaller, runInstance } from "./programs.ts";
 
 const STORIES = 3;
@@ -15,7 +17,7 @@ const RECOVERY_MS = 60_000;
 /** Time in which every caller leaves a dead connection, and receives the current state. */
 const SPREAD_MS = 15_000;
 /** The longest run. */
-export const MACHINE_RUN_MS: number = STORIES * 400_000;
+export const MACHINE_RUN_MS: number = (STORIES + 1) * 400_000;
 
 /**
  * The workload `machines`. Three machines have real client nodes. Two of them run a service `pair` together, and each runs a
@@ -31,6 +33,7 @@ export class MachineRun {
   readonly #excused: Set<string>;
   /** The addresses that no caller may get, each with the rule that it would violate. */
   readonly #forbidden = new Map<string, Rule>();
+  #lostZone: LostZone | undefined;
   #addressCount = 0;
 
   constructor(world: World) {
@@ -71,10 +74,14 @@ export class MachineRun {
         drainBeforeOutage(this.#world, machine, this.#machines.at(-1)!),
       "power losses": (machine: AgentMachine) => this.#losePower(machine),
     };
-    const probe = async ({ host, port }: Check) =>
-      this.#machines.find(({ address }) => address === host)?.resultAt(port!) ?? RESULTS.unreachable;
+    const zones = this.#world.simulation.random("zones");
+    this.#drawZones(zones);
+    for (const machine of this.#machines) {
+      const atLoopback = machine.probe;
+      machine.probe = (check) => (check.host === "127.0.0.1" ? atLoopback(check) : this.#probe(machine, check));
+    }
     for (const server of this.#world.cluster.servers) {
-      server.checks = { probe };
+      server.checks = { probe: (check) => this.#probe(server, check) };
       await server.start();
     }
     for (const machine of this.#machines) await this.#boot(machine);
@@ -89,6 +96,32 @@ export class MachineRun {
       await story(machine);
       await this.#settle();
     }
+    if (zones.chance(0.4)) await this.#loseZone();
+  }
+
+  /** The first two machines are in different zones, and the majority of the servers is in one of those. */
+  #drawZones(random: Random): void {
+    const zones = random.pick([
+      ["a", "b"],
+      ["b", "a"],
+    ]);
+    for (const [at, server] of this.#world.cluster.servers.entries()) server.zone = zones[at < 2 ? 0 : 1];
+    for (const [at, machine] of this.#machines.entries()) {
+      machine.zone = ["a", "b", random.pick(["a", "b", "c"])][at];
+      machine.preferZone = random.chance(0.5);
+    }
+  }
+
+  async #probe(observer: AgentMachine | Server, check: Check): Promise<ProbeResult> {
+    if (this.#lostZone !== undefined) return this.#lostZone.probe(observer, check);
+    return this.#machines.find(({ address }) => address === check.host)?.resultAt(check.port!) ?? RESULTS.unreachable;
+  }
+
+  async #loseZone(): Promise<void> {
+    this.#world.log("story: the loss of a zone");
+    this.#lostZone = new LostZone(this.#world, this.#machines);
+    await this.#lostZone.run();
+    await this.#settle();
   }
 
   get #services(): string[] {

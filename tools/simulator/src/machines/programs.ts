@@ -1,7 +1,9 @@
 // The programs on a simulated machine: instances that register in different ways, and a caller that finds them in different ways.
 
+import type { DnsServer } from "@dister/dns";
 import { isDisterError } from "@dister/types";
 import packet from "dns-packet";
+import type { Host } from "../applications/host.ts";
 import type { AgentMachine, Program } from "./agent-machine.ts";
 
 /** `library` has a lease. The others register once, as programs made for Consul do. */
@@ -61,7 +63,10 @@ export async function runCaller(
 }
 
 /** Undefined if the agent does not answer, or fails. */
-export async function resolve({ running }: AgentMachine, service: string): Promise<string[] | undefined> {
+export async function resolve(
+  { running }: { running: { host: Host; dns: DnsServer } | undefined },
+  service: string,
+): Promise<string[] | undefined> {
   if (running === undefined || running.host.isPaused) return undefined;
   const query = packet.encode({ type: "query", questions: [{ type: "A", name: `${service}.service.consul` }] });
   const { rcode, answers = [] } = packet.decode((await running.dns.answer(query, "udp"))!) as packet.Packet & {

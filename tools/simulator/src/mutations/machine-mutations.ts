@@ -139,6 +139,22 @@ const BUGS: readonly PlantedBug[] = [
     find: "addChangedSince(logId, all, state, this.#unsent);",
     replace: "",
   },
+  {
+    name: "outage-ignores-timeouts",
+    bug: "in an outage, only a refusal takes an instance out of the answers, and a lost machine stays",
+    rule: "lost-zones",
+    file: "server/src/features/corrections/port-watch.ts",
+    find: ' || failure === "timeout" || failure === "unreachable"',
+    replace: "",
+  },
+  {
+    name: "corrections-outlast-outage",
+    bug: "a node keeps its corrections when it is up to date again",
+    rule: "reunions",
+    file: "server/src/features/corrections/corrections.ts",
+    find: "this.#outage === undefined || this.#staleMs >= STALE_MS",
+    replace: "true",
+  },
 ];
 
 export const MACHINE_MUTATIONS: readonly Mutation[] = workloadMutations("machines", BUGS);

@@ -116,6 +116,14 @@ test("a node connects to nothing for a service that was never asked for, or long
   }
 });
 
+test("a node does not connect to its own loopback", async () => {
+  const hosts = ["127.0.0.1", "localhost", "::1", "0.0.0.0", "192.0.2.1"];
+  const node = new Node(serviceAt([1, 2, 3, 4, 5], (port) => ({ host: hosts[port - 1] })));
+  node.ask();
+  await node.pass(16_000);
+  expect(new Set(node.connections.map(({ port }) => port))).toEqual(new Set([5]));
+});
+
 test("the result of an own check counts only for the definition that the node has stored", async () => {
   const node = new Node(
     serviceAt([1], () => ({ agent: hexIdOf(new Uint8Array(8).fill(1)), checks: [{ type: "tcp" }] })),

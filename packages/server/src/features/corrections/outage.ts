@@ -1,5 +1,6 @@
 import { checkKey, instanceKey, zoneOf } from "@dister/model/services";
 import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
+import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Checker } from "../health/checker.ts";
 import { type Correction, correct, getsTraffic, type OwnResult, type Seen } from "./correct.ts";
@@ -75,13 +76,13 @@ export class Outage {
   }
 
   #seen(service: string, instance: ServiceInstance): Seen {
-    const { id, agent, definedIndex, checkStates } = instance;
+    const { id, agent, definedIndex, checkStates, host, port, local } = instance;
     const checks = (agent === undefined ? [] : checkStates).map((check) => {
       const vote = this.#parts.checker.vote(checkKey(instanceKey({ service, id }), check.id));
       return vote?.definedIndex === definedIndex ? resultOf(vote) : undefined;
     });
-    const [address] = instance.local === undefined ? addressOf(instance) : [];
-    return { checks, port: address && this.#ports.stateOf(address) };
+    const hasAddress = host !== undefined && port !== undefined && local === undefined;
+    return { checks, port: hasAddress ? this.#ports.stateOf({ host, port }) : undefined };
   }
 
   /** The indexes of DNS and of balancing read a service again when its `modifyIndex` is new to them. */
@@ -93,9 +94,9 @@ export class Outage {
   }
 }
 
-/** Empty for an instance without an address. */
+/** Empty for an instance without an address, and for one at loopback, which only a check with the right `checks` may probe. */
 function addressOf({ host, port }: ServiceInstance): Address[] {
-  return host && port ? [{ host, port }] : [];
+  return host && port && !isOwnMachine(host) ? [{ host, port }] : [];
 }
 
 function resultOf({ status, warning, cause = "answered" }: ObserverReport): OwnResult | undefined {

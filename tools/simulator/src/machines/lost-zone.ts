@@ -1,0 +1,147 @@
+import { DnsServer } from "@dister/dns";
+import { NO_LOGGER } from "@dister/types";
+import type { Check } from "@dister/types/internal";
+import type { Rule } from "../applications/rules.ts";
+import type { Server } from "../applications/server.ts";
+import type { World } from "../applications/world.ts";
+import { type ProbeResult, RESULTS } from "../simulation/probe-results.ts";
+import type { AgentMachine } from "./agent-machine.ts";
+import { noInstance, resolve } from "./programs.ts";
+
+const SERVICE = "sited";
+const PORT = 7;
+/** Instances without an agent or a check: two in the zone that stays, and one in the zone with the majority. */
+const HOSTS = { lasting: "198.51.100.11", dying: "198.51.100.12", far: "198.51.100.13" };
+/** The times within which answers must be right, in a small fleet. */
+const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 5_000 };
+const CONNECT_MS = 1_200;
+
+type Observer = AgentMachine | Server;
+
+interface Asker {
+  readonly name: string;
+  /** Returns all hosts that callers get. */
+  readonly ask: () => Promise<readonly string[] | undefined>;
+}
+
+/**
+ * A story of the workload `machines`: all packets to the majority of the servers are dropped, and usually those to the rest of their
+ * zone too. Later, two instances on the other side die, of which one has a check. Then the sides meet again.
+ */
+export class LostZone {
+  readonly #world: World;
+  readonly #machines: readonly AgentMachine[];
+  readonly #zone: string | undefined;
+  readonly #isWholeZone: boolean;
+  /** The machines that lose the majority. The first one has the instance with a check. */
+  readonly #survivors: readonly AgentMachine[];
+  readonly #dead = new Set<string>();
+  #isCut = false;
+
+  constructor(world: World, machines: readonly AgentMachine[]) {
+    this.#world = world;
+    this.#machines = machines;
+    this.#zone = world.cluster.servers[0]!.zone;
+    this.#isWholeZone = world.simulation.random("lost zone").chance(0.7);
+    const { others = [], inZone = [] } = Object.groupBy(machines, ({ zone }) =>
+      zone === this.#zone ? "inZone" : "others",
+    );
+    this.#survivors = this.#isWholeZone ? others : [...others, ...inZone];
+  }
+
+  /** Returns what a node finds at the address of an instance. */
+  async probe(observer: Observer, { host, port }: Check): Promise<ProbeResult> {
+    const machine = this.#machines.find(({ address }) => address === host);
+    const isLost = (one: Observer): boolean =>
+      one.zone === this.#zone && !this.#survivors.includes(one as AgentMachine);
+    const isTargetLost = machine ? isLost(machine) : this.#isWholeZone && host === HOSTS.far;
+    if (this.#isCut && isTargetLost !== isLost(observer)) {
+      await this.#sleep(CONNECT_MS);
+      return RESULTS.unreachable;
+    }
+    return RESULTS[(machine?.listening.has(port!) ?? !this.#dead.has(host!)) ? "passed" : "refused"];
+  }
+
+  async run(): Promise<void> {
+    const { cluster } = this.#world;
+    const home = this.#survivors[0]!;
+    const { client } = home.startProgram(SERVICE);
+    const checked = {
+      id: "checked",
+      host: home.address,
+      port: PORT,
+      checks: [{ type: "tcp", host: "127.0.0.1" } as const],
+    };
+    const unchecked = Object.entries(HOSTS).map(([id, host]) => {
+      return { id, host, port: PORT, checks: [], meta: { zone: (id === "far" ? this.#zone : home.zone)! } };
+    });
+    home.listening.add(PORT);
+    await client.services.register({ name: SERVICE, instances: [checked, ...unchecked] });
+    await this.#sleep(5_000);
+    const majority = cluster.servers.filter(({ zone }) => zone === this.#zone);
+    const minority = cluster.servers.filter(({ zone }) => zone !== this.#zone);
+    const askers = [...this.#survivors.flatMap(askersOn), ...minority.map((server) => this.#askerOn(server))];
+    const before = await Promise.all(askers.map(({ ask }) => ask()));
+
+    // In a large fleet, a node connects less often.
+    const slowerMs = Math.max(0, ...this.#survivors.map(({ furtherCount }) => 40 * (furtherCount + 10) - 5_000));
+    const cutMs = LIMITS_MS.zone + LIMITS_MS.death + 2 * slowerMs + 1_000;
+    this.#isCut = true;
+    const heals = minority.map((server) => cluster.disturb(server));
+    const cuts = Promise.all(this.#survivors.map((machine) => machine.cut(cutMs, majority)));
+    await this.#sleep(LIMITS_MS.zone + slowerMs);
+    const lost = this.#isWholeZone ? [HOSTS.far] : [];
+    const live = (at: number): string[] => before[at]!.filter((host) => !lost.includes(host));
+    await this.#expect("lost-zones", askers, (at) => ({ present: live(at), absent: lost }));
+
+    this.#dead.add(HOSTS.dying);
+    home.listening.delete(PORT);
+    await this.#sleep(LIMITS_MS.death + slowerMs);
+    const absent = [...lost, HOSTS.dying, home.address];
+    await this.#expect("lost-zones", askers, () => ({ present: [HOSTS.lasting], absent }));
+
+    await cuts;
+    for (const heal of heals) heal();
+    this.#isCut = false;
+    await this.#sleep(LIMITS_MS.reunion);
+    // The cluster cannot know that an instance without a check is dead.
+    await this.#expect("reunions", askers, () => ({ present: [HOSTS.dying], absent: [] }));
+    this.#world.count(this.#isWholeZone ? "lost zones" : "lost majorities");
+  }
+
+  async #expect(
+    rule: Rule,
+    askers: readonly Asker[],
+    expected: (at: number) => { present: readonly string[]; absent: readonly string[] },
+  ): Promise<void> {
+    const answers = await Promise.all(askers.map(({ ask }) => ask()));
+    for (const [at, hosts = []] of answers.entries()) {
+      const { present, absent } = expected(at);
+      if (present.every((host) => hosts.includes(host)) && !absent.some((host) => hosts.includes(host))) continue;
+      this.#world.fail(
+        rule,
+        `${askers[at]!.name} answers [${hosts.join()}], but needs [${present.join()}] without [${absent.join()}]`,
+      );
+    }
+  }
+
+  #askerOn({ member, running }: Server): Asker {
+    const { node, host } = running!;
+    const rng = this.#world.simulation.random(`DNS on ${member.name}`);
+    const dns = new DnsServer({ backend: node.backend, clock: host.clock, rng, logger: NO_LOGGER }, { port: 0 });
+    return { name: `DNS on ${member.name}`, ask: () => resolve({ running: { host, dns } }, SERVICE) };
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return this.#world.simulation.sleep(ms, "the loss of a zone continues");
+  }
+}
+
+function askersOn(machine: AgentMachine): Asker[] {
+  const { client } = machine.startProgram("asker");
+  const balance = async (): Promise<string[]> => (await client.balanceMany(SERVICE, 10)).map(({ host }) => host!);
+  return [
+    { name: `DNS on ${machine.name}`, ask: () => resolve(machine, SERVICE) },
+    { name: `/balance on ${machine.name}`, ask: () => balance().catch(noInstance) },
+  ];
+}

@@ -20,16 +20,11 @@ let delayAck: DelayAck | null | undefined;
  * and in a process that cannot use `node:ffi`, the socket is an ordinary one.
  */
 export function silentSocket(address: string): Socket {
-  if (!hasSilentSockets()) return new net.Socket();
-  const handle = new net.BoundSocket({ host: net.isIPv6(address) ? "::" : "0.0.0.0" });
-  delayAck!(handle.fd());
-  return new net.Socket({ handle });
-}
-
-/** False if {@link silentSocket} returns ordinary sockets, whose connections the program behind a port sees. */
-export function hasSilentSockets(): boolean {
   if (delayAck === undefined) delayAck = loadDelayAck();
-  return delayAck !== null;
+  if (delayAck === null) return new net.Socket();
+  const handle = new net.BoundSocket({ host: net.isIPv6(address) ? "::" : "0.0.0.0" });
+  delayAck(handle.fd());
+  return new net.Socket({ handle });
 }
 
 function loadDelayAck(): DelayAck | null {

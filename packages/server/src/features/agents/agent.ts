@@ -295,7 +295,7 @@ export class Agent {
    * What this machine can see itself: the results of its checks, and the ports that it reaches.
    * @internal
    */
-  get checker(): Pick<Checker, "vote" | "connect" | "connectsUnseen"> {
+  get checker(): Pick<Checker, "vote" | "connect"> {
     return this.#checker;
   }
 

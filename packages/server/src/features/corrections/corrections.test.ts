@@ -1,11 +1,14 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
 import type { ProbeResult } from "@dister/health";
 import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { NO_LOGGER, type Service } from "@dister/types";
 import { hexIdOf } from "@dister/types/internal";
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
+import { CHECKER_DEFAULTS, Checker } from "../health/checker.ts";
 import { Corrections } from "./corrections.ts";
 import { CONNECTIONS_PER_SECOND } from "./port-watch.ts";
 
@@ -20,30 +23,32 @@ function serviceAt(ports: readonly number[], more: (port: number) => object = ()
 /** A node that has lost its leader at the time at which it is created. */
 class Node {
   readonly connections: { port: number; atMs: number }[] = [];
-  readonly closed = new Set<number>();
+  /** By port; all others are open. */
+  readonly results = new Map<number, ProbeResult>();
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
+  readonly logged: unknown[] = [];
   readonly clock = new ManualClock();
   readonly service: Service;
 
-  constructor(service: Service, { seed = 1, machineCount = 3, connectsUnseen = true } = {}) {
+  constructor(service: Service, { seed = 1, machineCount = 3 } = {}) {
     const { clock } = this;
     const startMs = clock.nowMs();
     this.service = service;
     const connect = async ({ port }: { port?: number | undefined }): Promise<ProbeResult> => {
       this.connections.push({ port: port!, atMs: clock.nowMs() - startMs });
-      return this.closed.has(port!) ? REFUSED : OPEN;
+      return this.results.get(port!) ?? OPEN;
     };
     this.corrections = new Corrections({
-      checker: { connect, vote: () => this.vote, connectsUnseen },
+      checker: { connect, vote: () => this.vote },
       zone: () => "here",
       machineCount: () => machineCount,
       ageMs: () => (this.isFresh ? 0 : Number.POSITIVE_INFINITY),
       service: () => service,
       clock,
       rng: new SeededRng(seed),
-      logger: NO_LOGGER,
+      logger: { ...NO_LOGGER, info: (_message, fields) => void this.logged.push(fields) },
     });
   }
 
@@ -69,7 +74,7 @@ function busiestSecond(timesMs: readonly number[]): number {
 
 test("a service that was asked for before an outage has the right first answer, until the node is up to date", async () => {
   const node = new Node(serviceAt([1, 2]));
-  node.closed.add(2);
+  node.results.set(2, REFUSED);
   node.ask();
   await node.pass(9_500);
   expect([node.connections, node.corrections.report()]).toEqual([[], undefined]);
@@ -84,20 +89,20 @@ test("a service that was asked for before an outage has the right first answer, 
   await node.pass(20_000);
   expect([node.connections, node.corrections.report()]).toEqual([[], undefined]);
   node.isFresh = false;
-  node.closed.clear();
+  node.results.clear();
   while (node.corrections.report() === undefined) await node.pass(500);
   expect(node.ask()).toEqual([1, 2]);
 });
 
 test("a port that accepts connections again returns, and an unchanged service stays the same object", async () => {
   const node = new Node(serviceAt([1, 2]));
-  node.closed.add(2);
+  node.results.set(2, REFUSED);
   node.ask();
   await node.pass(16_000);
   const corrected = node.corrections.corrected(node.service);
   await node.pass(6_000);
   expect(node.corrections.corrected(node.service)).toBe(corrected);
-  node.closed.clear();
+  node.results.clear();
   await node.pass(6_000);
   expect(node.ask()).toEqual([1, 2]);
 });
@@ -136,21 +141,45 @@ test("the result of an own check counts only for the definition that the node ha
   expect(node.ask()).toEqual([]);
 });
 
-test.each([
-  [true, [80, 3306, 3307]],
-  [false, [80]],
-])("MySQL gets connections only if it cannot see them: %s", async (connectsUnseen, ports) => {
+test("MySQL gets no connections", async () => {
   const checks = (port: number) => (port === 3307 ? { checks: [{ type: "mysql", user: "u" }] } : {});
-  const node = new Node(serviceAt([80, 3306, 3307], checks), { connectsUnseen });
+  const node = new Node(serviceAt([80, 3306, 3307], checks));
   node.ask();
   await node.pass(16_000);
-  expect(new Set(node.connections.map(({ port }) => port))).toEqual(new Set(ports));
+  expect(new Set(node.connections.map(({ port }) => port))).toEqual(new Set([80]));
+});
+
+test("a node makes no connection outside Checks.targets, and such an instance stays", async () => {
+  const program = createServer().listen(0, "127.0.0.1");
+  onTestFinished(() => void program.close());
+  await once(program, "listening");
+  const parts = { clock: new ManualClock(), rng: new SeededRng(1), logger: NO_LOGGER, onState: () => undefined };
+  const checker = new Checker(parts, { ...CHECKER_DEFAULTS, targets: ["198.51.100.0/24"] });
+  const result = await checker.connect({ host: "127.0.0.1", port: (program.address() as AddressInfo).port });
+  expect(result.failure).toBe("notRun");
+
+  const node = new Node(serviceAt([1, 2]));
+  node.results.set(2, result);
+  node.ask();
+  await node.pass(16_000);
+  expect(node.ask()).toEqual([1, 2]);
+});
+
+test("a node logs its corrections when they have changed", async () => {
+  const node = new Node(serviceAt([1, 2]));
+  node.results.set(2, REFUSED);
+  node.ask();
+  await node.pass(60_000);
+  const report = node.corrections.report();
+  node.results.clear();
+  await node.pass(60_000);
+  expect(node.logged).toEqual([report, { count: 0, instances: [] }]);
 });
 
 test("a node bounds its own connections and its report, starts with its zone, and reaches every port", async () => {
   const ports = Array.from({ length: 2_000 }, (_, at) => at + 1);
   const node = new Node(serviceAt(ports, (port) => ({ meta: { zone: port > 1_000 ? "here" : "there" } })));
-  for (const port of ports.slice(0, 1_000)) node.closed.add(port);
+  for (const port of ports.slice(0, 1_000)) node.results.set(port, REFUSED);
   node.ask();
   await node.pass(26_000);
   expect(busiestSecond(node.connections.map(({ atMs }) => atMs))).toBeLessThanOrEqual(CONNECTIONS_PER_SECOND);
@@ -159,14 +188,29 @@ test("a node bounds its own connections and its report, starts with its zone, an
   expect([count, instances.length]).toEqual([1_000, 20]);
 });
 
-test.each([100, 250, 1_000])("%i machines connect to a port at most 50 times in any second", async (machineCount) => {
-  const service = serviceAt([1]);
-  const nodes = Array.from({ length: machineCount }, (_, seed) => new Node(service, { seed, machineCount }));
-  for (const node of nodes) node.ask();
-  await Promise.all(nodes.map((node) => node.pass(91_000)));
-  expect(busiestSecond(nodes.flatMap(({ connections }) => connections.map(({ atMs }) => atMs)))).toBeLessThanOrEqual(
-    50,
-  );
-  for (const { connections } of nodes)
-    expect(connections[1]!.atMs - connections[0]!.atMs).toBeGreaterThanOrEqual(5_000);
+/** For each way in which a fleet meets an outage: when a node starts, and how long it then waits for its first question. */
+const FLEETS: Record<string, (at: number) => { startMs: number; quietMs: number }> = {
+  "all go stale at the same instant": () => ({ startMs: 0, quietMs: 0 }),
+  "all are first asked at the same instant of the outage": () => ({ startMs: 0, quietMs: 30_000 }),
+  "half of them start together during the outage": (at) => ({ startMs: (at % 2) * 33_000, quietMs: 0 }),
+  "they start one after the other during the outage": (at) => ({ startMs: at * 30, quietMs: 0 }),
+};
+
+describe.each([100, 250, 1_000])("%i machines connect to a port at most 50 times in any second", (machineCount) => {
+  test.each(Object.entries(FLEETS))("if %s", async (_name, timesOf) => {
+    const service = serviceAt([1]);
+    const connectionsOf = async (at: number): Promise<number[]> => {
+      const { startMs, quietMs } = timesOf(at);
+      const node = new Node(service, { seed: at, machineCount });
+      await node.pass(quietMs);
+      node.ask();
+      await node.pass(125_000 - startMs - quietMs);
+      return node.connections.map(({ atMs }) => startMs + atMs);
+    };
+    const fleet = await Promise.all(Array.from({ length: machineCount }, (_, at) => connectionsOf(at)));
+    expect(busiestSecond(fleet.flat())).toBeLessThanOrEqual(50);
+    expect(Math.min(...fleet.map((timesMs) => timesMs.length))).toBeGreaterThanOrEqual(2);
+    const gapsMs = fleet.flatMap((timesMs) => timesMs.slice(1).map((ms, at) => ms - timesMs[at]!));
+    expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(5_000);
+  });
 });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Logger, Service, Timer } from "@dister/types";
 import type { CorrectionsReport } from "@dister/types/internal";
 import { Outage, type OutageParts } from "./outage.ts";
@@ -9,6 +10,9 @@ const OUTAGE_TICK_MS = 500;
 /** A service that was asked for is watched in an outage that begins within this many milliseconds, and at most twice as many. */
 const ASKED_MS = 600_000;
 const REPORTED_MAX = 20;
+/** The shortest time between two log lines about the corrections, in milliseconds. */
+const LOG_MS = 10_000;
+const NO_CORRECTIONS: CorrectionsReport = { count: 0, instances: [] };
 
 interface CorrectionsParts extends OutageParts {
   /** Milliseconds since this node's state was last known to be current; infinity if it never was. */
@@ -35,6 +39,7 @@ export class Corrections {
   #timer: Timer | undefined;
   /** The `modifyIndex` of the last corrected service. It is negative, so that it never equals that of a stored service. */
   #lastIndex = 0;
+  #logged = { report: NO_CORRECTIONS, atMs: 0 };
   #isStopped = false;
 
   constructor(parts: CorrectionsParts) {
@@ -89,6 +94,7 @@ export class Corrections {
     const staleMs = this.#staleMs;
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
     if (this.#outage === undefined) this.#forgetOldNames();
+    else this.#logChanges();
     const delayMs = Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs);
     const isIdle = this.#asked.size + this.#askedBefore.size === 0;
     this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
@@ -98,6 +104,16 @@ export class Corrections {
     this.#parts.logger.warn("the state is stale, correcting answers by own checks and connections");
     this.#outage = new Outage(this.#parts, () => --this.#lastIndex);
     this.#outage.watch(this.#askedServices());
+    this.#logged = { report: NO_CORRECTIONS, atMs: this.#parts.clock.nowMs() };
+  }
+
+  /** A client node without any server cannot check the token of a caller who asks for its status. Its log still has the report. */
+  #logChanges(): void {
+    const atMs = this.#parts.clock.nowMs();
+    if (atMs - this.#logged.atMs < LOG_MS) return;
+    const report = this.report() ?? NO_CORRECTIONS;
+    if (!isDeepStrictEqual(report, this.#logged.report)) this.#parts.logger.info("corrected answers", { ...report });
+    this.#logged = { report, atMs };
   }
 
   #forgetOldNames(): void {

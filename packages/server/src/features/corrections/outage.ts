@@ -14,7 +14,7 @@ const MYSQL_PORT = 3306;
 
 export interface OutageParts {
   /** The checker of this node's agent. */
-  readonly checker: Pick<Checker, "vote" | "connect" | "connectsUnseen">;
+  readonly checker: Pick<Checker, "vote" | "connect">;
   readonly zone: () => string | undefined;
   /** The last known number of machines. */
   readonly machineCount: () => number;
@@ -45,7 +45,7 @@ export class Outage {
   /** Starts the connections to the instances of these services, first to those in the zone of this node. */
   watch(services: readonly Service[]): void {
     const zone = this.#parts.zone();
-    const instances = services.flatMap((service) => service.instances).filter((one) => this.#mayConnect(one));
+    const instances = services.flatMap((service) => service.instances).filter(mayConnect);
     const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
     this.#ports.add(near.flatMap(addressOf), far.flatMap(addressOf));
   }
@@ -69,12 +69,6 @@ export class Outage {
     this.#ports.stop();
   }
 
-  /** MySQL blocks a host after 100 bare connections, if it sees them. */
-  #mayConnect(instance: ServiceInstance): boolean {
-    const isMysql = instance.port === MYSQL_PORT || instance.checks.some(({ type }) => type === "mysql");
-    return getsTraffic(instance) && instance.local === undefined && (!isMysql || this.#parts.checker.connectsUnseen);
-  }
-
   #seen(service: string, instance: ServiceInstance): Seen {
     const { id, agent, definedIndex, checkStates, host, port, local } = instance;
     const checks = (agent === undefined ? [] : checkStates).map((check) => {
@@ -92,6 +86,12 @@ export class Outage {
     const instances = stored.instances.map((instance) => byId.get(instance.id) ?? instance);
     return { ...stored, instances, modifyIndex: this.#nextIndex() };
   }
+}
+
+/** MySQL gets no connections, because it blocks a host after 100 bare ones. */
+function mayConnect(instance: ServiceInstance): boolean {
+  const isMysql = instance.port === MYSQL_PORT || instance.checks.some(({ type }) => type === "mysql");
+  return getsTraffic(instance) && instance.local === undefined && !isMysql;
 }
 
 /** Empty for an instance without an address, and for one at loopback, which only a check with the right `checks` may probe. */

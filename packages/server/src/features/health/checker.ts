@@ -1,6 +1,6 @@
 import type { SecureContext } from "node:tls";
 import { CheckScheduler, type CheckTarget, type CustomChecks, type ProbeResult, sharedLookup } from "@dister/health";
-import { allowChecks, hasSilentSockets, type ProbeSettings, probeFor } from "@dister/health/internal";
+import { allowChecks, type ProbeSettings, probeFor } from "@dister/health/internal";
 import { countText } from "@dister/model/text";
 import { type Clock, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
 import {
@@ -174,11 +174,6 @@ export class Checker {
     const check: Check = { ...CHECK_TIMING, id: "port", type: "tcp", host, port, timeoutMs: CONNECT_MS };
     const settings = { ...this.#settings, clock: this.#unpausedClock, allow: this.#allowWithoutLoopback };
     return this.#probe?.(check) ?? probeFor("tcp", check, settings)(AbortSignal.any([this.#stopped.signal]));
-  }
-
-  /** True if the program behind a port does not notice {@link connect}. */
-  get connectsUnseen(): boolean {
-    return hasSilentSockets();
   }
 
   /** Number of started and late checks, and the largest delay in milliseconds. */

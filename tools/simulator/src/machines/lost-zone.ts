@@ -81,7 +81,13 @@ export class LostZone {
     const majority = cluster.servers.filter(({ zone }) => zone === this.#zone);
     const minority = cluster.servers.filter(({ zone }) => zone !== this.#zone);
     const askers = [...this.#survivors.flatMap(askersOn), ...minority.map((server) => this.#askerOn(server))];
-    const before = await Promise.all(askers.map(({ ask }) => ask()));
+    // A node that prefers its zone answers with only some of the instances. So each asker must keep what it has got before.
+    const before = await Promise.all(askers.map(async ({ ask }) => (await ask()) ?? []));
+    const silent = askers.find((_asker, at) => before[at]!.length === 0);
+    if (silent !== undefined) this.#world.fail("healthy-instances", `${silent.name} has no instance of ${SERVICE}`);
+    const without = (absent: readonly string[]) => (at: number) => {
+      return { present: before[at]!.filter((host) => !absent.includes(host)), absent };
+    };
 
     // In a large fleet, a node connects less often.
     const slowerMs = Math.max(0, ...this.#survivors.map(({ furtherCount }) => 40 * (furtherCount + 10) - 5_000));
@@ -91,21 +97,20 @@ export class LostZone {
     const cuts = Promise.all(this.#survivors.map((machine) => machine.cut(cutMs, majority)));
     await this.#sleep(LIMITS_MS.zone + slowerMs);
     const lost = this.#isWholeZone ? [HOSTS.far] : [];
-    const live = (at: number): string[] => before[at]!.filter((host) => !lost.includes(host));
-    await this.#expect("lost-zones", askers, (at) => ({ present: live(at), absent: lost }));
+    await this.#expect("lost-zones", askers, without(lost));
 
     this.#dead.add(HOSTS.dying);
     home.listening.delete(PORT);
     await this.#sleep(LIMITS_MS.death + slowerMs);
-    const absent = [...lost, HOSTS.dying, home.address];
-    await this.#expect("lost-zones", askers, () => ({ present: [HOSTS.lasting], absent }));
+    await this.#expect("lost-zones", askers, without([...lost, HOSTS.dying, home.address]));
 
     await cuts;
     for (const heal of heals) heal();
     this.#isCut = false;
     await this.#sleep(LIMITS_MS.reunion);
     // The cluster cannot know that an instance without a check is dead.
-    await this.#expect("reunions", askers, () => ({ present: [HOSTS.dying], absent: [] }));
+    const dying = (at: number): string[] => before[at]!.filter((host) => host === HOSTS.dying);
+    await this.#expect("reunions", askers, (at) => ({ present: dying(at), absent: [] }));
     this.#world.count(this.#isWholeZone ? "lost zones" : "lost majorities");
   }
 

@@ -148,6 +148,14 @@ const BUGS: readonly PlantedBug[] = [
     replace: "",
   },
   {
+    name: "outage-ignores-own-checks",
+    bug: "in an outage, a node answers with an instance on its own machine that fails its check",
+    rule: "lost-zones",
+    file: "server/src/features/corrections/correct.ts",
+    find: "if (isAbsent(stored) || results.every((result) => result === undefined)) return stored.health;",
+    replace: "if (results.length >= 0) return stored.health;",
+  },
+  {
     name: "corrections-outlast-outage",
     bug: "a node keeps its corrections when it is up to date again",
     rule: "reunions",

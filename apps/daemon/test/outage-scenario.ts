@@ -28,7 +28,7 @@ async function startNode(at: number, role: { Role: "client" } | { MinNode: numbe
   const answers = async () => {
     const response = await fetch(`${node.url}/api/v1/services/web/balance/many?count=2`);
     const { items = [] } = (await response.json()) as { items?: { host: string }[] };
-    const dns = await resolver.resolve4("web.service.consul").catch(() => []);
+    const dns: string[] = await resolver.resolve4("web.service.consul").catch(() => []);
     const isStale = response.headers.has("x-dister-stale");
     return { dns: dns.sort(), balance: items.map(({ host }) => host).sort(), isStale };
   };

@@ -50,9 +50,67 @@ test.each([
   const service = await zoned(east, west);
   const balancer = await service.connect().balancer("orders");
   for (const id of east.repeat(5)) balancer.report({ id }, false);
-  expect(picked(balancer)).toContain(west);
+  expect(picked(balancer)).toBe(west);
   await service.pass(10_000);
   expect(picked(balancer)).toBe(east);
+});
+
+/** Returns a function that sends requests one after the other, and returns the instances of all their attempts. */
+function sender(service: FakeService, failing: Set<string>, retries = 2): (count: number) => Promise<string> {
+  let tried = "";
+  const fetch = async (url: unknown): Promise<Response> => {
+    const id = (url as URL).hostname[0]!;
+    tried += id;
+    return new Response(null, { status: failing.has(id) ? 503 : 200 });
+  };
+  const send = service.connect().createFetch({ policy: "round-robin", retries, fetch });
+  return async (count) => {
+    tried = "";
+    for (let sent = 0; sent < count; sent++) await send("http://orders/");
+    return tried;
+  };
+}
+
+test.each([0, 1, 2])(
+  "with %i retries, a failed zone gets five requests, as a failed instance does",
+  async (retries) => {
+    const service = await zoned("abcdefghij", "xy");
+    const failing = new Set("abcdefghij");
+    const send = sender(service, failing, retries);
+    expect((await send(50)).replaceAll(/[xy]/g, "")).toHaveLength(5);
+    await service.pass(10_000);
+    expect((await send(50)).replaceAll(/[xy]/g, "")).toHaveLength(5);
+    failing.clear();
+    await service.pass(10_000);
+    expect(await send(20)).toMatch(/^[xy]+$/);
+    await service.pass(10_000);
+    expect(await send(20)).toMatch(/^[a-j]+$/);
+  },
+);
+
+test("once two instances of the zone have failed in a row, the first retry leaves it", async () => {
+  const send = sender(await zoned("abcde", "x"), new Set("abcde"));
+  expect(await send(3)).toMatch(/^[a-e]{2}x[a-e]x[a-e]x$/);
+});
+
+test.each<[string, (balancer: Balancer, service: FakeService) => unknown]>([
+  ["a success in it", (balancer) => balancer.report({ id: "a" }, true)],
+  ["a new instance in it", (_, service) => service.set("f", { zone: "east" })],
+  ["failures in the other zones", (balancer) => Array.from("xyxyx", (id) => balancer.report({ id }, false))],
+])("a balancer returns to its zone after %s", async (_, act) => {
+  const service = await zoned("abcde", "xy");
+  const balancer = await service.connect().balancer("orders");
+  for (const id of "abcde") balancer.report({ id }, false);
+  await service.set("e", { zone: "east", health: "critical" });
+  expect(picked(balancer)).toBe("xy");
+  await act(balancer, service);
+  expect(picked(balancer)).toMatch(/^abcdf?$/);
+});
+
+test("the failures of one instance do not eject its zone", async () => {
+  const balancer = await (await zoned("abc", "xy")).connect().balancer("orders");
+  for (const id of "a".repeat(9)) balancer.report({ id }, false);
+  expect(picked(balancer)).toBe("bc");
 });
 
 test.each([
@@ -60,15 +118,8 @@ test.each([
   ["ab", "a", /^ab$/],
   ["abcde", "abcde", /^[a-e]{2}x$/],
 ])("with %s in its zone, of which %s fail, fetch tries %s", async (east, failing, order) => {
-  let tried = "";
-  const fetch = async (url: unknown): Promise<Response> => {
-    const id = (url as URL).hostname[0]!;
-    tried += id;
-    return new Response(null, { status: failing.includes(id) ? 503 : 200 });
-  };
-  const client = (await zoned(east, "x")).connect();
-  expect((await client.createFetch({ policy: "round-robin", fetch })("http://orders/")).status).toBe(200);
-  expect(tried).toMatch(order);
+  const send = sender(await zoned(east, "x"), new Set(failing));
+  expect(await send(1)).toMatch(order);
 });
 
 test("a balancer keeps its zone while the node is down, and then follows the node's new settings", async () => {

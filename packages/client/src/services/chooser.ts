@@ -1,9 +1,12 @@
-import { type Selection, ServiceBalancer } from "@dister/balance/internal";
+import { followsZones, type Selection, ServiceBalancer } from "@dister/balance/internal";
+import { isHealthy, zoneOf } from "@dister/model/services";
 import { DisterError } from "@dister/types";
 import type { InstanceChange } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
+import { ejectionMs, FAILURES_MAX } from "./ejection.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 import type { NodeZone } from "./node-zone.ts";
+import { ZoneEjection } from "./zone-ejection.ts";
 
 type Balancer = ServiceBalancer<FollowedInstance>;
 
@@ -16,21 +19,13 @@ interface Table {
   readonly nodeZone: Pick<NodeZone, "resolve">;
 }
 
-/** Consecutive failures after which an instance is ejected. */
-const FAILURES_MAX = 5;
-/**
- * Duration of an instance's first ejection. Each further ejection without a success in between adds the same time, up to the
- * maximum.
- */
-const EJECTION_MS = 10_000;
-const EJECTION_MS_MAX = 60_000;
 /** After this many failed attempts of one request, its retries go to the other zones first, because the whole zone may have failed. */
 const ZONE_ATTEMPTS_MAX = 2;
 
 /**
  * Chooses among this process's copy of a service's instances, with one policy and one set of filters. It follows the same rules
  * as balancing at a node. In addition, it *ejects* an instance whose requests keep failing, which means that it leaves the
- * instance out for a while.
+ * instance out for a while. It does the same with the preferred zone.
  */
 export class Chooser {
   readonly #core: Core;
@@ -45,11 +40,7 @@ export class Chooser {
   readonly #ejected = new Map<string, number>();
   /** The earliest time at which an instance that was left out after failed requests is used again. */
   #returnsMs = Number.POSITIVE_INFINITY;
-  /**
-   * Present after so many instances have failed that an ejection was ended early: the time at which it would have ended. Until
-   * then no zone is preferred, because the failing instance would keep choices in its zone.
-   */
-  #ignoresZoneUntilMs: number | undefined;
+  #zoneEjection: ZoneEjection | undefined;
   /** The zone that `#balancer` prefers. */
   #zone: string | undefined;
   #balancer: Balancer;
@@ -70,7 +61,8 @@ export class Chooser {
   pick(key?: string): FollowedInstance {
     const balancer = this.#current();
     if (balancer.count === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: this.#table.name });
-    const chosen = balancer.pick(key);
+    const elsewhere = this.#currentZoneEjection()?.isEjected() ? balancer.pickElsewhere(1, key)[0] : undefined;
+    const chosen = elsewhere ?? balancer.pick(key);
     if (balancer.size === 0 && !this.#usesLastResort) {
       const details = { name: this.#table.name, reason: "using unreachable or silent instances as a last resort" };
       this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_INSTANCE", details));
@@ -95,7 +87,8 @@ export class Chooser {
     const here = () => (balancer.canPick ? balancer.pickMany(tried.size + 1, key).find(isUntried) : undefined);
     const elsewhere = () =>
       this.#zone === undefined ? undefined : balancer.pickElsewhere(tried.size + 1, key).find(isUntried);
-    const chosen = tried.size < ZONE_ATTEMPTS_MAX ? (here() ?? elsewhere()) : (elsewhere() ?? here());
+    const leavesZone = tried.size >= ZONE_ATTEMPTS_MAX || this.#currentZoneEjection()?.isSuspect();
+    const chosen = leavesZone ? (elsewhere() ?? here()) : (here() ?? elsewhere());
     const id = [...this.#ejected.keys()].find((one) => !tried.has(one));
     return chosen ?? (id === undefined ? undefined : this.#table.instances.get(id));
   }
@@ -105,6 +98,7 @@ export class Chooser {
    * ejected, because if more fail, the cause lies elsewhere.
    */
   report(id: string, isSuccess: boolean): void {
+    this.#reportToZone(id, isSuccess);
     if (isSuccess) {
       this.#failures.delete(id);
       if (this.#ejected.delete(id)) this.#refresh(id);
@@ -114,7 +108,7 @@ export class Chooser {
     const count = (this.#failures.get(id) ?? 0) + 1;
     this.#failures.set(id, count);
     if (count % FAILURES_MAX !== 0) return;
-    const untilMs = this.#core.platform.clock.nowMs() + Math.min((EJECTION_MS * count) / FAILURES_MAX, EJECTION_MS_MAX);
+    const untilMs = this.#core.platform.clock.nowMs() + ejectionMs(count / FAILURES_MAX);
     this.#ejected.set(id, untilMs);
     this.#returnsMs = Math.min(this.#returnsMs, untilMs);
     this.#refresh(id);
@@ -131,12 +125,34 @@ export class Chooser {
       this.#isStale = true;
       this.#failures.clear();
       this.#ejected.clear();
+      this.#zoneEjection = undefined;
       return;
     }
     // Forget the failures, because they may belong to an earlier process of this instance.
     this.#failures.delete(change.id);
     this.#ejected.delete(change.id);
+    const { instance } = change;
+    if (instance && isHealthy(instance) && zoneOf(instance) === this.#zoneEjection?.zone)
+      this.#zoneEjection = undefined;
     this.#apply(change);
+  }
+
+  #reportToZone(id: string, isSuccess: boolean): void {
+    const ejection = this.#currentZoneEjection();
+    const instance = ejection && this.#table.instances.get(id);
+    if (ejection === undefined || instance === undefined) return;
+    const target = { id, zone: zoneOf(instance) };
+    if (isSuccess) ejection.succeeded(target);
+    else ejection.failed(target);
+  }
+
+  /** Undefined if no zone is preferred. */
+  #currentZoneEjection(): ZoneEjection | undefined {
+    const zone = this.#preferredZone();
+    if (zone !== this.#zoneEjection?.zone) {
+      this.#zoneEjection = zone === undefined ? undefined : new ZoneEjection(zone, this.#core.platform.clock);
+    }
+    return this.#zoneEjection;
   }
 
   #current(): Balancer {
@@ -159,10 +175,8 @@ export class Chooser {
   }
 
   #preferredZone(): string | undefined {
-    const untilMs = this.#ignoresZoneUntilMs;
-    if (untilMs !== undefined && this.#core.platform.clock.nowMs() < untilMs) return undefined;
-    this.#ignoresZoneUntilMs = undefined;
-    return this.#table.nodeZone.resolve(this.#selection.zone);
+    const { policy, zone } = this.#selection;
+    return followsZones(policy) ? this.#table.nodeZone.resolve(zone) : undefined;
   }
 
   /** Ends the ejections that have expired, and then the oldest ones while more than half of the instances are ejected. */
@@ -172,7 +186,6 @@ export class Chooser {
     if (nowMs < this.#returnsMs && !isTooMany()) return;
     for (const [id, untilMs] of this.#ejected) {
       if (untilMs > nowMs && !isTooMany()) continue;
-      if (untilMs > nowMs) this.#ignoresZoneUntilMs = Math.max(untilMs, this.#ignoresZoneUntilMs ?? 0);
       this.#ejected.delete(id);
       this.#refresh(id);
     }

@@ -1,7 +1,7 @@
 import { followsZones, RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
 import { isHealthy, staysInZone, weightOf, ZoneWeights, zoneOf } from "@dister/model/services";
 import { DisterError, LIMITS, type LogId } from "@dister/types";
-import { ANY_ZONE, type WatchEvent } from "@dister/types/internal";
+import type { WatchEvent } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import { checkedName, invalid } from "../connection/settings.ts";
@@ -178,7 +178,7 @@ export class ServiceTable {
    * because their requests have failed.
    */
   list(selection: Selection): FollowedInstance[] {
-    const ordered = { ...selection, policy: "first", zone: ANY_ZONE } as const;
+    const ordered = { ...selection, policy: "first", zone: undefined } as const;
     const all = this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
     const zone = followsZones(selection.policy) ? this.nodeZone.resolve(selection.zone) : undefined;
     return zone === undefined ? all : preferringZone(all, zone);

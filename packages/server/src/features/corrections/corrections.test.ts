@@ -9,6 +9,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import { CHECKER_DEFAULTS, Checker } from "../health/checker.ts";
+import { ServiceBalancers } from "../services/service-balancers.ts";
 import { Corrections } from "./corrections.ts";
 import { CONNECTIONS_PER_SECOND } from "./port-watch.ts";
 
@@ -92,6 +93,25 @@ test("a service that was asked for before an outage has the right first answer, 
   node.results.clear();
   while (node.corrections.report() === undefined) await node.pass(500);
   expect(node.ask()).toEqual([1, 2]);
+});
+
+test("a choice leaves a zone whose ports have closed in an outage, and returns when they open", async () => {
+  const node = new Node(serviceAt([1, 2, 3, 4], (port) => ({ meta: { zone: port <= 2 ? "here" : "there" } })));
+  const balancers = new ServiceBalancers(new SeededRng(1), node.clock);
+  const choose = (): string => {
+    const balancer = balancers.of(node.corrections.corrected(node.service), { policy: "weighted", zone: "here" });
+    const ports = balancer.pickMany(4).map(({ port }) => String(port));
+    return ports.sort().join("");
+  };
+  const choices = [choose()];
+  for (const closed of [[1, 2], [], [1, 3, 4], [1, 2, 3, 4]]) {
+    node.results.clear();
+    for (const port of closed) node.results.set(port, REFUSED);
+    await node.pass(16_000);
+    choices.push(choose());
+  }
+  // If all ports are closed, the service may use UDP, so nothing is corrected.
+  expect(choices).toEqual(["12", "34", "12", "2", "12"]);
 });
 
 test("a port that accepts connections again returns, and an unchanged service stays the same object", async () => {

@@ -1,5 +1,6 @@
 // Discovery as programs in any language use it: one server of dister beside one of Consul, and dister's own API beside a bare
-// `node:http` server. It needs consul, wrk, and dnsperf on the PATH.
+// `node:http` server. It needs consul, wrk, and dnsperf on the PATH. With `--zones`, it compares a server that prefers its zone
+// with one that has no zones, and needs no consul.
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -10,6 +11,7 @@ import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs, promisify } from "node:util";
 import { Child, eventually, reservePorts, until } from "@dister/testing/internal";
+import type { BalanceExplanation } from "@dister/types/internal";
 import { alternate, median, tableRow } from "./load.ts";
 import { CONSUL_SETTINGS, System } from "./systems.ts";
 import { wrk } from "./wrk.ts";
@@ -22,9 +24,19 @@ const { values } = parseArgs({
     rows: { type: "string", default: "" },
     // The script of another disterd. By default, this checkout is built.
     program: { type: "string" },
+    zones: { type: "boolean", default: false },
   },
 });
 const SIZES = [5, 200];
+/**
+ * The services of `--zones`, with the zones that their instances get in turn. The server is in `east`. An answer that stays can be
+ * shorter than one without zones, so the service whose answers leave shows the cost of the decision alone.
+ */
+const ZONED_SERVICES = [
+  { name: "5-stays", size: 5, zones: ["east", "west"], stays: true },
+  { name: "5-leaves", size: 5, zones: ["east", "west", "west", "west", "west"], stays: false },
+  { name: "2000-stays", size: 2_000, zones: ["east", "west", "north"], stays: true },
+];
 const WATCHER_COUNT = 300;
 /** Neither server tells when its blocking queries have begun to wait. */
 const SETTLE_MS = 500;
@@ -123,11 +135,11 @@ async function wokenQueries(ports: Ports): Promise<number> {
 }
 
 async function compare(
-  rival: string,
+  names: readonly [ours: string, theirs: string],
   both: readonly Ports[],
   rows: readonly (readonly [string, Measure])[],
 ): Promise<void> {
-  console.log(tableRow("", ["dister/s", `${rival}/s`, "ratio"]));
+  console.log(tableRow("", [...names.map((name) => `${name}/s`), "ratio"]));
   for (const [name, measure] of rows.filter(([one]) => new RegExp(values.rows).test(one))) {
     // The first round only warms the compilers up.
     const [ours = [], theirs = []] = (await alternate(both, Number(values.rounds) + 1, measure)).map((all) =>
@@ -138,52 +150,102 @@ async function compare(
   }
 }
 
-const free = await reservePorts(7);
-const dister = { http: free[0]!, dns: free[1]! };
-const consul = { http: free[2]!, dns: free[3]! };
-const bare = { http: free[4]! };
-const node = await System.dister("dister", {
-  nodes: 1,
-  firstFlags: [`--ConsulPort=${dister.http}`, `--DnsPort=${dister.dns}`],
-  ...(values.program && { program: [process.execPath, values.program] }),
-});
-const children = [
-  new Child([process.execPath, "-e", BARE_SERVER, String(bare.http)]),
-  new Child([
-    ...["consul", "agent", "-server", "-bootstrap", "-log-level=err", `-data-dir=${directory}`, ...CONSUL_SETTINGS],
-    `-hcl=ports { http = ${consul.http}, dns = ${consul.dns}, server = ${free[5]}, serf_lan = ${free[6]}, serf_wan = -1 }`,
-    "-hcl=limits { http_max_conns_per_client = 5000 }",
-  ]),
-];
-try {
-  await Promise.all([fill(dister), fill(consul)]);
-  await compare(
-    "Consul",
-    [dister, consul],
-    [
-      ...SIZES.map((size) => [`list ${size}`, requests(`/v1/${listPath(size)}`)] as const),
-      ["list 200, 10 changes a second", listsDuringChanges],
-      [`a change wakes ${WATCHER_COUNT} queries`, wokenQueries],
-      ["get a key", requests("/v1/kv/a")],
-      ["put a key", requests("/v1/kv/b", "-s", file("put.lua", PUT_SCRIPT))],
-      ...SIZES.flatMap((size) =>
-        ["A", "SRV"].map((type) => [`DNS ${type}, ${size}`, questions(`s${size}.service.consul ${type}`)] as const),
-      ),
-    ],
-  );
-  const paths = [
-    "/api/v1/values/a",
-    "/api/v1/services/s200/balance",
-    ...SIZES.map((size) => `/api/v1/services/s${size}`),
+function startNode(firstFlags: readonly string[]): Promise<System> {
+  const program = values.program && { program: [process.execPath, values.program] };
+  return System.dister("dister", { nodes: 1, firstFlags, ...program });
+}
+
+async function compareWithRivals(): Promise<void> {
+  const free = await reservePorts(7);
+  const dister = { http: free[0]!, dns: free[1]! };
+  const consul = { http: free[2]!, dns: free[3]! };
+  const bare = { http: free[4]! };
+  const node = await startNode([`--ConsulPort=${dister.http}`, `--DnsPort=${dister.dns}`]);
+  const children = [
+    new Child([process.execPath, "-e", BARE_SERVER, String(bare.http)]),
+    new Child([
+      ...["consul", "agent", "-server", "-bootstrap", "-log-level=err", `-data-dir=${directory}`, ...CONSUL_SETTINGS],
+      `-hcl=ports { http = ${consul.http}, dns = ${consul.dns}, server = ${free[5]}, serf_lan = ${free[6]}, serf_wan = -1 }`,
+      "-hcl=limits { http_max_conns_per_client = 5000 }",
+    ]),
   ];
-  await compare(
-    "bare",
-    [{ http: node.ports[0]! }, bare],
-    paths.map((path) => [path, requests(path)]),
-  );
+  try {
+    await Promise.all([fill(dister), fill(consul)]);
+    await compare(
+      ["dister", "Consul"],
+      [dister, consul],
+      [
+        ...SIZES.map((size) => [`list ${size}`, requests(`/v1/${listPath(size)}`)] as const),
+        ["list 200, 10 changes a second", listsDuringChanges],
+        [`a change wakes ${WATCHER_COUNT} queries`, wokenQueries],
+        ["get a key", requests("/v1/kv/a")],
+        ["put a key", requests("/v1/kv/b", "-s", file("put.lua", PUT_SCRIPT))],
+        ...SIZES.flatMap((size) =>
+          ["A", "SRV"].map((type) => [`DNS ${type}, ${size}`, questions(`s${size}.service.consul ${type}`)] as const),
+        ),
+      ],
+    );
+    const paths = [
+      "/api/v1/values/a",
+      "/api/v1/services/s200/balance",
+      ...SIZES.map((size) => `/api/v1/services/s${size}`),
+    ];
+    await compare(
+      ["dister", "bare"],
+      [{ http: node.ports[0]! }, bare],
+      paths.map((path) => [path, requests(path)]),
+    );
+  } finally {
+    for (const child of children) await child.signal("SIGKILL");
+    await node.stop();
+  }
+}
+
+/** Stores the services of `--zones`. @throws Error if the server does not decide as the names of the rows say. */
+async function fillZoned({ http }: Ports, hasZones: boolean): Promise<void> {
+  for (const { name, size, zones, stays } of ZONED_SERVICES) {
+    const instances = Array.from({ length: size }, (_, at) => ({
+      id: `i${at}`,
+      host: `127.1.${at >> 8}.${at & 255}`,
+      port: 1_000,
+      checks: [],
+      ...(hasZones && { meta: { zone: zones[at % zones.length] } }),
+    }));
+    const url = `http://127.0.0.1:${http}/api/v1/services/${name}`;
+    const headers = { "content-type": "application/json" };
+    const stored = await fetch(url, { method: "PUT", headers, body: JSON.stringify({ instances }) });
+    if (!stored.ok) throw new Error(await stored.text());
+    const { zone, chosen, draws } = (await (await fetch(`${url}/balance/explain`)).json()) as BalanceExplanation;
+    if (zone?.stays !== (hasZones ? stays : undefined) || chosen.length === 0) {
+      throw new Error(`The choice for ${name} is not as planned: ${JSON.stringify([zone, draws])}`);
+    }
+  }
+}
+
+async function compareZones(): Promise<void> {
+  const nodes: System[] = [];
+  const start = async (hasZones: boolean): Promise<Ports> => {
+    const dns = (await reservePorts(1))[0]!;
+    const node = await startNode([`--DnsPort=${dns}`, ...(hasZones ? ["--Meta=zone=east", "--PreferZone=true"] : [])]);
+    nodes.push(node);
+    const ports = { http: node.ports[0]!, dns };
+    await fillZoned(ports, hasZones);
+    return ports;
+  };
+  try {
+    const rows = ZONED_SERVICES.flatMap(({ name }) => [
+      ...["A", "SRV"].map((type) => [`DNS ${type}, ${name}`, questions(`${name}.service.consul ${type}`)] as const),
+      [`balance, ${name}`, requests(`/api/v1/services/${name}/balance`)] as const,
+    ]);
+    await compare(["zones", "plain"], [await start(true), await start(false)], rows);
+  } finally {
+    for (const node of nodes) await node.stop();
+  }
+}
+
+try {
+  await (values.zones ? compareZones() : compareWithRivals());
 } finally {
   agent.destroy();
-  for (const child of children) await child.signal("SIGKILL");
-  await node.stop();
   rmSync(directory, { recursive: true });
 }

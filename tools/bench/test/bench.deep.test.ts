@@ -117,3 +117,11 @@ test.skipIf(consul === undefined || spawnSync("unshare", ["--net", "ip", "link"]
     expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(3 * 5);
   },
 );
+
+test.skipIf(["wrk", "dnsperf"].some((name) => spawnSync(name, ["-h"]).error))(
+  "a short comparison with and without zones prints a ratio for DNS and for balancing",
+  async () => {
+    const stdout = await bench("discovery", ["--zones", "--rows=2000", "--rounds=1", "--seconds=1"]);
+    expect(stdout.match(/ \d+ +\d+ +\d+\.\d\d$/gm)).toHaveLength(3);
+  },
+);

@@ -35,7 +35,7 @@ export type {
   InviteOptions,
   MachineFilter,
   MachinePage,
-  MachineView,
+  MachineView, ZoneView,
   NodePageOptions,
   NodesClient,
 } from "./admin/nodes.ts";

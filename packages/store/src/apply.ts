@@ -17,7 +17,7 @@ import type { StateDigests } from "./digest.ts";
 import { endUnusedLeases } from "./leases/lease-changes.ts";
 import { assertConfined } from "./machines/confinement.ts";
 import { outcomeError } from "./requests/table.ts";
-import { updateMachineChecks } from "./services/machine-changes.ts";
+import { updateMachineChecks, updateZones } from "./services/machine-changes.ts";
 import { endReplacedLastResorts } from "./services/replaced-instances.ts";
 import type { State } from "./state.ts";
 import { assertStateVersion } from "./state-version.ts";
@@ -106,6 +106,7 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     const eventCount = events.length;
     const result = definition.apply(command, context);
     endUnusedLeases(context);
+    updateZones(context);
     if (state.serviceLogId === logId) {
       updateMachineChecks(context, events.slice(eventCount));
       endReplacedLastResorts(context, events.slice(eventCount));

@@ -20,3 +20,4 @@ export { instanceRevision, serviceRevision } from "./services/revisions.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";
+export { ZONES_VERSION } from "./services/machine-zones.ts";

@@ -209,6 +209,18 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
+  zoneDrain(zone: string): ReturnType<StateReader["zoneDrain"]> {
+    checkString("zone", zone, 0);
+    return this.state.machines.zones.drainOf(zone);
+  }
+
+  /** @internal */
+  instancesInZone(zone: string): ReturnType<StateReader["instancesInZone"]> {
+    checkString("zone", zone, 0);
+    return this.state.services.inZone(zone);
+  }
+
+  /** @internal */
   appliedMembers(): readonly Member[] {
     return this.state.membership?.members ?? [];
   }

@@ -32,7 +32,11 @@ export function emptyState(): State {
   );
   const leases = new Leases();
   const vacatedLeases: State["vacatedLeases"] = new Set();
-  const machines = new Machines(ledger, (key) => services.drainChanged(key));
+  const machines = new Machines(ledger, {
+    drainChanged: (key) => services.drainChanged(key),
+    machineZoneChanged: (key) => services.machineZoneChanged(key),
+    zoneDrainChanged: (zone) => services.zoneDrainChanged(zone),
+  });
   const services: Services = new Services(ledger, new Attachments(vacatedLeases), machines);
   const state: State = {
     applied: { index: 0, term: 0 },

@@ -126,6 +126,14 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   }),
   machineStop: fc.record({ agent: text }),
   machineSet: fc.record({ name: text, address: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries) }),
+  machineMeta: fc.record(
+    { name: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries), aliases: few(text) },
+    { requiredKeys: ["name", "meta"] },
+  ),
+  zoneMode: fc.record(
+    { zone: text, mode: fc.constantFrom(...MACHINE_MODES), reason: text, isForced: fc.constant(true) },
+    { requiredKeys: ["zone", "mode"] },
+  ),
   machineMode: fc.record(
     {
       name: text,

@@ -77,6 +77,8 @@ const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   servicesNamed: ["web"],
   servicesFrom: ["web"],
   inUseCount: ["web"],
+  zoneDrain: ["east"],
+  instancesInZone: ["east"],
   instancesOnMachine: ["name vm"],
   instancesOfOwner: ["owner"],
   drainedMachine: ["name vm"],

@@ -150,7 +150,9 @@ export type {
   MachineCommand,
   MachineDeleteCommand,
   MachineJoinCommand,
+  MachineMetaCommand,
   MachineModeCommand,
+  ZoneModeCommand,
   MachineRenameCommand,
   MachineSetCommand,
   MachineStopCommand,
@@ -213,7 +215,7 @@ export {
 } from "./services/records.ts";
 export { registrationNeeds, withoutLoopback } from "./services/registration-needs.ts";
 export type { ServiceReport } from "./services/schemas.ts";
-export type { DirectoryContent, FileInstance } from "./services/service-directory.ts";
+export type { DirectoryContent, DirectoryMeta, FileInstance } from "./services/service-directory.ts";
 export type { InstanceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
@@ -243,3 +245,4 @@ export {
   type WatchTarget,
   watchParameters,
 } from "./watches/events.ts";
+export type { ZoneDrain } from "./machines/records.ts";

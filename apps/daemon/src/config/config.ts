@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { resolve, sep } from "node:path";
 import { type ConfigTree, isSection, keyOf, parseConfigFile, setByPath } from "@dister/model/config-file";
 import { type Config, DisterError, ROLE } from "@dister/types";
+import type { DirectoryMeta } from "@dister/types/internal";
 import { accepts, checkNoSurplus, checkObject, invalidArgument, nearest } from "@dister/types/internal/arguments";
 import { assertPrivatePath } from "@dister/types/internal/files";
 import { CONFIG_DEFAULTS, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
@@ -241,7 +242,7 @@ export function assertPossible(config: Config): void {
   }
   assertBackupsApart(config);
   // The files of `Agent.directory` can name the zone too. They are read when the node starts.
-  if (config.Agent.directory === "") assertHasZone(config, {});
+  if (config.Agent.directory === "") assertHasZone(config);
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError(
@@ -255,10 +256,12 @@ export function assertPossible(config: Config): void {
  * @param fromFiles - the metadata in the files of `Agent.directory`.
  * @throws DisterError `DISTER_ERR_CONFIG` if the node is to prefer a zone, and has none.
  */
-export function assertHasZone({ PreferZone, Meta }: Config, fromFiles: Config["Meta"]): void {
-  if (!PreferZone || (Meta["zone"] ?? fromFiles["zone"]) !== undefined) return;
-  const message =
+export function assertHasZone({ PreferZone, Meta }: Config, fromFiles?: DirectoryMeta): void {
+  if (!PreferZone || (Meta["zone"] ?? fromFiles?.values["zone"]) !== undefined) return;
+  const advice =
     'PreferZone is set, but this machine has no zone. Add "Meta": { "zone": "NAME" }, or remove PreferZone';
+  const causes = Array.from(fromFiles?.errors ?? [], ([file, reason]) => `${file}: ${reason}`);
+  const message = [advice, ...causes].join(". ");
   const details = { key: "PreferZone", got: "true without a zone", allowed: "a zone in Meta" };
   throw new DisterError("DISTER_ERR_CONFIG", details, { message });
 }

@@ -15,7 +15,7 @@ const MEANT_AS_SERVICE_FILE = /\.(?:ya?ml|toml|json[c5]|(?:json|hcl)(?:\.txt)?)$
  */
 export async function readServiceFiles(directory: string): Promise<ServiceFiles> {
   if (directory === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
-  const { instancesOfDirectory, parseServiceFile } = await import("@dister/consul");
+  const { instancesOfDirectory, metaOfDirectory, parseServiceFile } = await import("@dister/consul");
   const files = new Map<string, unknown>();
   const unreadable = new Map<string, string>();
   // Skip hidden files, because editors keep their working copies in them.
@@ -29,10 +29,12 @@ export async function readServiceFiles(directory: string): Promise<ServiceFiles>
       unreadable.set(file, isDisterError(error) ? fileProblem(error) : (error as Error).message);
     }
   }
-  return (node) => {
+  const instancesAt: ServiceFiles = (node) => {
     const content = instancesOfDirectory(files, node);
     return { ...content, errors: new Map([...unreadable, ...content.errors]) };
   };
+  const meta = metaOfDirectory(files);
+  return Object.assign(instancesAt, { meta: { ...meta, isComplete: meta.isComplete && unreadable.size === 0 } });
 }
 
 /** Refuses anything but a regular file, because reading a pipe would never end. */

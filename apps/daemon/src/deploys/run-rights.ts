@@ -46,6 +46,8 @@ const OF_OTHER_RIGHTS: Partial<Record<Command["type"], readonly Right[]>> = {
   machineJoin: ["agent"],
   machineStop: ["agent"],
   machineRename: ["agent"],
+  machineMeta: ["agent"],
+  zoneMode: ["operate"],
   machineMode: ["agent", "operate"],
   machineSet: ["agent", "operate", "service:write"],
   machineDelete: ["agent", "operate", "service:write"],

@@ -35,7 +35,7 @@ import { sleep } from "@dister/types/internal/timers";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { checkOptions } from "../config/check-options.ts";
-import { assertPossible } from "../config/config.ts";
+import { assertHasZone, assertPossible } from "../config/config.ts";
 import {
   advertisedIp,
   dialsUnencrypted,
@@ -147,6 +147,7 @@ export async function createNode(options: CreateNodeOptions = {}, ...surplus: un
 export async function openNode(config: Config, outputs: Outputs): Promise<RunningNode> {
   assertNodeVersion();
   assertPossible(config);
+  if (config.PreferZone) assertHasZone(config, (await readServiceFiles(config.Agent.directory).catch(() => undefined))?.meta);
   const logger = rateLimitedLogger(outputs.logger, clock);
   const closers: (() => unknown)[] = [];
   try {

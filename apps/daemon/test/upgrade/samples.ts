@@ -102,6 +102,8 @@ export const SAMPLES: {
   machineStop: [{ agent: "A" }],
   machineSet: ["db1", "gone"].map((name) => ({ name, address: "db.invalid", meta: { rack: "7" } })),
   machineMode: [{ name: "web1", mode: "draining", reason: "a new kernel" }],
+  machineMeta: [{ name: "web1", meta: { zone: "east" }, aliases: ["web1.invalid"] }],
+  zoneMode: [{ zone: "east", mode: "draining", reason: "a new switch", isForced: true }],
   machineRename: [{ from: "gone", name: "renamed" }],
   machineDelete: [{ name: "renamed" }],
   timersStart: [{ kind: "leases" }],

@@ -13,6 +13,9 @@ import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeInput } from "../s
 /** A machine with its services. docs/reference/http-api.md describes the fields. */
 export type MachineView = OperationReply<"machine.list">["items"][number];
 
+/** A zone with the instances of each service. docs/reference/http-api.md describes the fields. */
+export type ZoneView = OperationReply<"zone.list">["items"][number];
+
 /** A page of machines, with the number of all that match. */
 export type MachinePage = OperationReply<"machine.list">;
 
@@ -28,6 +31,7 @@ export interface MachineFilter {
   readonly role?: MachineView["role"] | undefined;
   readonly state?: MachineView["state"] | undefined;
   readonly mode?: MachineView["mode"] | undefined;
+  readonly zone?: string | undefined;
 }
 
 /** Which page of machines or client nodes to return. */
@@ -73,8 +77,21 @@ export interface NodesClient {
    * @throws DisterError `DISTER_ERR_MACHINE_NOT_FOUND`.
    */
   drain(name: string, options?: ModeOptions & { readonly reason?: string | undefined }): Promise<ModeResult>;
-  /** Ends the drain of a machine. Instances that were drained one by one stay drained. */
+  /** Ends the drain of a machine. Instances that were drained one by one stay drained, and so does a machine in a drained zone. */
   resume(name: string, options?: ModeOptions): Promise<ModeResult>;
+  /** Returns the zones, sorted by name; none if no machine and no instance has a zone. */
+  zones(options?: CallOptions): Promise<readonly ZoneView[]>;
+  /**
+   * Takes the present and future machines and instances of a zone out of use, until `resumeZone`. Needs the right `operate`.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if a service would have no instance left, unless `force` is set;
+   * `DISTER_ERR_MACHINE_NOT_FOUND` if the zone has no machine.
+   */
+  drainZone(
+    name: string,
+    options?: ModeOptions & { readonly reason?: string | undefined; readonly force?: boolean | undefined },
+  ): Promise<ModeResult>;
+  /** Ends the drain of a zone. Machines and instances that were drained one by one stay drained. */
+  resumeZone(name: string, options?: ModeOptions): Promise<ModeResult>;
   /**
    * Removes the node to which this client's token belongs, as `remove` does. With `dryRun`, only checks that the node can leave.
    * @internal
@@ -94,11 +111,11 @@ export interface NodesClient {
 }
 
 const INVITE_OPTIONS = ["role", "name", "services", "reusable", "ttlMs", ...CALL_OPTIONS] as const;
-const FILTER_OPTIONS = ["name", "contains", "role", "state", "mode"] as const;
+const FILTER_OPTIONS = ["name", "contains", "role", "state", "mode", "zone"] as const;
 const PAGE_OPTIONS = ["limit", "after", ...CALL_OPTIONS] as const;
 
-function filterOf({ name, contains, role, state, mode }: MachineFilter): MachineFilter {
-  return { name, contains, role, state, mode };
+function filterOf({ name, contains, role, state, mode, zone }: MachineFilter): MachineFilter {
+  return { name, contains, role, state, mode, zone };
 }
 
 export function nodesClient(caller: Caller): NodesClient {
@@ -129,6 +146,15 @@ export function nodesClient(caller: Caller): NodesClient {
         options,
         MODE_OPTIONS,
       ),
+    zones: (options) => caller.call("zone.list", WHOLE_LIST, options).then(itemsOf),
+    async drainZone(name, options = {}) {
+      assertConditions(options, ["force"]);
+      const body = { mode: "draining", reason: options.reason, force: options.force } as const;
+      const known = ["reason", "force", ...MODE_OPTIONS] as const;
+      return caller.call("zone.setMode", { body, ...modeInput({ name }, options) }, options, known);
+    },
+    resumeZone: async (name, options = {}) =>
+      caller.call("zone.setMode", { body: { mode: "active" }, ...modeInput({ name }, options) }, options, MODE_OPTIONS),
     list: (options) => caller.call("member.list", WHOLE_LIST, options).then(itemsOf),
     async leave(options = {}) {
       assertConditions(options, ["dryRun"]);

@@ -1,6 +1,7 @@
 import type { CatalogNode } from "@dister/model/consul-catalog";
 import { isDisterError } from "@dister/types";
 import type { DirectoryContent } from "@dister/types/internal";
+import { isNodeMeta } from "./directory-meta.ts";
 import { FileInstances } from "./file-instances.ts";
 import { serviceFileOf } from "./service-file.ts";
 
@@ -31,7 +32,9 @@ export function instancesOfDirectory(files: ReadonlyMap<string, unknown>, node: 
     for (const file of valid) attempt(file.name, () => instances.addTargets(file));
     for (const file of valid) attempt(file.name, () => instances.addChecks(file));
     if (errors.size > errorCount) continue;
-    const omitted = valid.filter((file) => file.omitted.length > 0).map((file) => [file.name, file.omitted] as const);
+    const omitted = valid
+      .map((file) => [file.name, file.omitted.filter((field) => !isNodeMeta(field))] as const)
+      .filter(([, fields]) => fields.length > 0);
     return { instances: instances.all(), errors, omitted: new Map(omitted) };
   }
 }

@@ -2,6 +2,7 @@
 
 export { redactField, redactInstance, SECRET_CHECK_FIELDS, splitSecret } from "./check-secrets.ts";
 export {
+  hasOwnDrain,
   isAway,
   isMachineForgotten,
   isOfAgent,
@@ -50,4 +51,5 @@ export { hasFailed, type InstanceHealth, serviceProblems } from "./service-probl
 export { ServiceState } from "./service-state.ts";
 export { hasConsulWeight, inConsulUnit, type Weighted, weightOf } from "./weights.ts";
 export { staysInZone, type ZoneShare, ZoneWeights } from "./zone-weights.ts";
-export { zoneOf, zoneOfMachine } from "./zones.ts";
+export { countByZone, hasZones, NO_ZONE, zoneCountsOf } from "./zone-counts.ts";
+export { ownZoneOf, zoneOf, zoneOfMachine } from "./zones.ts";

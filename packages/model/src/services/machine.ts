@@ -16,6 +16,11 @@ export function isAway(machine: PublicMachine | undefined): boolean {
   return machine?.awaySinceMs !== undefined;
 }
 
+/** Whether a machine is drained by itself, and not only with its zone. */
+export function hasOwnDrain(machine: Pick<Machine, "mode" | "zoneDrain"> | undefined): boolean {
+  return machine?.mode === "draining" && !machine.zoneDrain?.isOnlyDrain;
+}
+
 /**
  * Whether a machine has been away for so long that it is removed. A drained machine is never removed, because it is expected
  * back.

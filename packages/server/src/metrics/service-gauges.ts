@@ -1,4 +1,4 @@
-import { stateOf } from "@dister/model/services";
+import { hasZones, stateOf, zoneCountsOf } from "@dister/model/services";
 import { LIMITS, type Service } from "@dister/types";
 import type { InstanceState } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "@prometheus-io/client";
@@ -72,6 +72,19 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       }
     },
   });
+  new Gauge({
+    name: "dister_zone_instances",
+    help: "Instances of a service in a zone, by whether they are in use. Only for services with zones, and for at most `metricInstancesMax` pairs of a service and a zone.",
+    labelNames: ["service", "zone", "in_use"],
+    registers,
+    collect() {
+      this.reset();
+      for (const { service, zone, instances, inUse } of zoneCounts(shown()).take(LIMITS.metricInstancesMax)) {
+        this.set({ service, zone, in_use: "true" }, inUse);
+        this.set({ service, zone, in_use: "false" }, instances - inUse);
+      }
+    },
+  });
   for (const definition of source.serviceMetrics ?? []) {
     const { name, help, type, labelNames } = definition;
     const collect = (): void => {
@@ -87,6 +100,13 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
     "Services without metrics because of the limit `metricServicesMax`.",
     () => Math.max(0, source.services().length - LIMITS.metricServicesMax),
   );
+}
+
+function* zoneCounts(services: readonly Service[]) {
+  for (const service of services) {
+    const counts = zoneCountsOf(service);
+    if (hasZones(counts)) for (const [zone, count] of counts) yield { service: service.name, zone, ...count };
+  }
 }
 
 /** Check latency of each instance, on the leader, and the number of omitted instances. */

@@ -65,6 +65,7 @@ export class MemberAgents {
       membership: () => parts.member.services.raft.membership,
       state,
       host,
+      network,
       clock,
       logger,
     });

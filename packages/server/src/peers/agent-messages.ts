@@ -2,6 +2,7 @@
 
 import { type ClusterId, LIMITS } from "@dister/types";
 import type { Check, CheckStatus, FileSource, InstanceConfig, InstanceName } from "@dister/types/internal";
+import { MachineMetaSchema } from "@dister/types/internal/schemas";
 import * as z from "zod";
 import { ObserverReportSchema } from "./member-messages.ts";
 
@@ -32,13 +33,27 @@ export const AgentSchema = z.object({
   isCopy: z.boolean(),
   knownAddress: z.string().max(255).optional(),
   leaseMs: z.int().min(1_000).max(3_600_000),
+  /** Present while the cluster is too old for the agent's metadata. After the upgrade, a heartbeat tells the agent to sync. */
+  awaitsUpgrade: z.literal(true).optional(),
 });
 export type AgentCredentials = z.output<typeof AgentSchema>;
+
+const SentMetaSchema = z.object({
+  values: MachineMetaSchema,
+  /** False if the agent could not read all its files. The names that it has stored earlier then stay. */
+  isComplete: z.boolean(),
+});
+export type SentMeta = z.output<typeof SentMetaSchema>;
+
+/** What a server has done with the metadata of an agent. */
+export type MetaOutcome = { readonly is: "stored" | "tooEarly" } | { readonly is: "refused"; readonly reason: string };
 
 export const AgentSyncSchema = AgentSchema.extend({
   /** The version of the checks that the agent has. It has received the first `offset` checks of that version. */
   version: z.string().max(64),
   offset: z.int().min(0),
+  /** The metadata of the agent's machine, after each join and each change, until a server has stored it. */
+  meta: SentMetaSchema.optional(),
 });
 
 export const AgentVotesSchema = AgentSchema.extend({
@@ -75,6 +90,8 @@ export interface AgentChecks {
   readonly address: string;
   readonly version: string;
   readonly total: number;
+  /** Present if the request had `meta`. A server of 0.6.0 does not send it. */
+  readonly meta?: MetaOutcome | undefined;
   /**
    * One page of the agent's checks. It starts at the `offset` that the agent has sent or, if the list has changed since the
    * `version` that the agent has sent, at the first check.

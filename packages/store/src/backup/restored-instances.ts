@@ -32,7 +32,10 @@ export function handOverToNewMembers({ membership, machines, services }: State):
   if (stateVersionOf(membership) < RESTORED_MACHINES_VERSION) return;
   for (const name of names.values()) {
     const machine = machines.get(name);
-    if (machine?.agent !== undefined) machines.replace(machine.name, { ...machine, restored: true });
+    if (machine?.agent === undefined) continue;
+    // The instances that were handed over stay on this machine, and so in its zone.
+    const aliases = machine.aliases.map((alias) => (names.get(alias) === name ? memberIdByName(name) : alias));
+    machines.replace(machine.name, { ...machine, aliases: [...new Set(aliases)], restored: true });
   }
 }
 

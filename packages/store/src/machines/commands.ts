@@ -1,4 +1,4 @@
-import { definitionOf, isAway, joinConflict, previousAddress } from "@dister/model/services";
+import { definitionOf, hasOwnDrain, isAway, joinConflict, previousAddress, zoneOfMachine } from "@dister/model/services";
 import { commandLine } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import {
@@ -6,6 +6,7 @@ import {
   type Machine,
   type MachineCommand,
   type MachineJoinCommand,
+  type MachineMetaCommand,
   type MachineModeCommand,
   type MachineSetCommand,
   stateVersionOf,
@@ -18,8 +19,12 @@ import { Demand } from "../core/ledger.ts";
 import { addLease, countLease, endLeases, type LeasesState } from "../leases/lease-changes.ts";
 import { changeInstances, deleteInstances } from "../services/apply-services.ts";
 import { putMachine, removeMachine, takeAddress, updateDrains, updatePresence } from "../services/machine-changes.ts";
+import { ZONES_VERSION } from "../services/machine-zones.ts";
 import { limitedBytes, machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
+import { ZONE } from "../services/table.ts";
+import { withDrains } from "./drains.ts";
+import { setZoneMode } from "./zone-mode.ts";
 import { MOVED_CHECKS_VERSION, movedCheck } from "./moved-checks.ts";
 import { renameMachine } from "./rename.ts";
 import { ADDRESS, ALIASES, CONSUL_NODE, META, PLACE, REASON } from "./table.ts";
@@ -65,6 +70,20 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
     codec: struct({ name: NAME, address: ADDRESS, meta: META, consul: optional(CONSUL_NODE) }),
     grows: "services",
     apply: set,
+  },
+  machineMeta: {
+    tag: 33,
+    since: ZONES_VERSION,
+    codec: struct({ name: NAME, meta: META, aliases: optional(ALIASES) }),
+    grows: ({ meta }) => (Object.keys(meta).length > 0 ? "services" : "nothing"),
+    apply: setAgentMeta,
+  },
+  zoneMode: {
+    tag: 34,
+    since: ZONES_VERSION,
+    codec: struct({ zone: ZONE, mode: choice(MACHINE_MODES), reason: optional(REASON), isForced: optional(constant(true)) }),
+    grows: "nothing",
+    apply: setZoneMode,
   },
   machineMode: {
     tag: 26,
@@ -224,10 +243,26 @@ function set({ name, address, meta, consul }: Omit<MachineSetCommand, "type">, c
   const { consul: _replaced, ...base } = old ?? { ...NEW_MACHINE, name, ...(caller && { owner: caller }) };
   const machine = {
     ...base,
-    meta,
+    // As in Consul, the agent has the last word on the metadata of its machine.
+    meta: old?.hasAgentMeta ? old.meta : meta,
     ...(consul && { consul }),
     address: old?.agent === undefined ? address : old.address,
   };
+  return describe(context, machine, old);
+}
+
+function setAgentMeta({ name, meta, aliases }: Omit<MachineMetaCommand, "type">, context: Context): number {
+  const old = context.state.machines.get(name);
+  if (old === undefined) throw new Rejection("DISTER_ERR_MACHINE_NOT_FOUND", { name });
+  const { hasAgentMeta: _hasAgentMeta, ...base } = old;
+  const source = Object.keys(meta).length > 0 && { hasAgentMeta: true as const };
+  return describe(context, { ...base, meta, ...source, aliases: aliases ?? old.aliases }, old);
+}
+
+/** Stores a machine with new metadata. It has the drain of the zone that it is in now, and no longer that of another zone. */
+function describe(context: Context, given: Omit<Machine, "modifyIndex">, old: Machine | undefined): number {
+  const { state } = context;
+  const machine = withDrains(given, { ofZone: state.machines.zones.drainOf(zoneOfMachine(given)) });
   // All machines together are limited to the size of one service, because a client node receives them in a single reply.
   const addedBytes = machineBytes(machine) - (old === undefined ? 0 : machineBytes(old));
   const bytes = limitedBytes(state) + addedBytes;
@@ -235,7 +270,8 @@ function set({ name, address, meta, consul }: Omit<MachineSetCommand, "type">, c
   if (addedBytes > 0 && bytes > allowed)
     throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "machines", bytes, allowed });
   demandOf(machine, old).assertRoom(context);
-  putMachine(context, name, machine);
+  putMachine(context, machine.name, machine);
+  if (machine.hasAgentMeta ?? old?.hasAgentMeta ?? machine.zoneDrain ?? old?.zoneDrain) updateDrains(context);
   return 1;
 }
 
@@ -243,9 +279,9 @@ function set({ name, address, meta, consul }: Omit<MachineSetCommand, "type">, c
 function setMode({ name, mode, reason, member }: Omit<MachineModeCommand, "type">, context: Context): number {
   const old = context.state.machines.get(name) ?? (member && { ...NEW_MACHINE, name, ...member });
   if (old === undefined) throw new Rejection("DISTER_ERR_MACHINE_NOT_FOUND", { name });
-  if (mode === "active" && old.mode === mode) return 0;
-  const { reason: _reason, ...kept } = old;
-  const machine = { ...kept, mode, aliases: (member ?? old).aliases, ...(mode !== "active" && reason && { reason }) };
+  if (mode === "active" && !hasOwnDrain(old)) return 0;
+  const own = mode === "active" ? undefined : { reason };
+  const machine = withDrains({ ...old, aliases: (member ?? old).aliases }, { own });
   const isDescribed = Object.keys(old.meta).length > 0 || old.consul !== undefined;
   const wasOnlyDrain = member && mode === "active" && old.agent === undefined && !isDescribed;
   putMachine(context, name, wasOnlyDrain ? null : machine);

@@ -63,9 +63,12 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
       return command.changes.flatMap((name) => instance(name));
     case "machineJoin":
     case "machineSet":
+    case "machineMeta":
     case "machineMode":
     case "machineDelete":
       return command.name.toLowerCase() === node ? [] : [`the machine ${command.name}`];
+    case "zoneMode":
+      return [`the zone ${command.zone}`];
     case "machineStop":
       return command.agent === machine?.agent ? [] : [`the agent ${command.agent}`];
     case "machineRename":

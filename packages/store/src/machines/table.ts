@@ -1,6 +1,6 @@
 import { LIMITS } from "@dister/types";
-import { type AgentPlace, MACHINE_MODES, type Machine } from "@dister/types/internal";
-import { assertObject, type Codec, choice, constant, convert, text, uint } from "../codec/codec.ts";
+import { type AgentPlace, MACHINE_MODES, type Machine, type ZoneDrain } from "@dister/types/internal";
+import { assertObject, type Codec, choice, constant, convert, flag, text, uint } from "../codec/codec.ts";
 import { list, optional, pair, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, NAME } from "../core/fields.ts";
 import { defineTable, type Table } from "../core/table.ts";
@@ -46,6 +46,8 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     consul: optional(CONSUL_NODE),
     restored: optional(constant(true)),
     backupLogId: optional(uint()),
+    hasAgentMeta: optional(constant(true)),
+    zoneDrain: optional(struct<ZoneDrain>({ reason: REASON, isOnlyDrain: flag })),
   }),
   keyOf: ({ name }) => name.toLowerCase(),
   rows: ({ machines }) => machines.rows,

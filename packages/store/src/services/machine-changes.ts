@@ -4,10 +4,11 @@ import { compareText } from "@dister/model/collections";
 import { NODE_CHECKS_SERVICE, unescapedId } from "@dister/model/consul-catalog";
 import { isAway, machineChecksResult } from "@dister/model/services";
 import type { ChangeEvent, Lease } from "@dister/types";
-import type { InstanceChange, InstanceName, Machine } from "@dister/types/internal";
+import { type InstanceChange, type InstanceName, type Machine, stateVersionOf } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
 import { withNewDeadline } from "./health.ts";
-import { machineChecksOf, onItsMachine } from "./on-its-machine.ts";
+import { ZONES_VERSION } from "./machine-zones.ts";
+import { inZoneOfMachine, machineChecksOf, onItsMachine } from "./on-its-machine.ts";
 import type { Context } from "./service-edit.ts";
 
 /** Stores a machine and emits its event. Its instances do not change. @param given - null removes it. */
@@ -103,6 +104,14 @@ export function updateDrains(context: Context): number {
   return changeInstances(context, context.state.services.withWrongDrain(), (old, settings) =>
     onItsMachine(context, settings, old),
   );
+}
+
+/** Gives each instance the zone of its machine. This follows every command, so no change of a machine can miss its instances. */
+export function updateZones(context: Context): void {
+  const { services, membership } = context.state;
+  if (stateVersionOf(membership) < ZONES_VERSION) return;
+  const wrong = services.withWrongZone();
+  if (wrong.length > 0) changeInstances(context, wrong, (old) => inZoneOfMachine(context, old));
 }
 
 /** Removes a machine, and the instances of its agent (the node on that machine). The caller must end the machine's lease. */

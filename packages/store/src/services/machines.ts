@@ -1,11 +1,12 @@
 import { compareText, SortedList } from "@dister/model/collections";
-import { machineDeadlineOf, machineKeyOf, machineKeys } from "@dister/model/services";
+import { machineDeadlineOf, machineKeyOf, machineKeys, ownZoneOf } from "@dister/model/services";
 import type { LeaseId, Membership } from "@dister/types";
 import { type InstanceSpec, type Machine, stateVersionOf } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import { Deadlines } from "../core/deadlines.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
+import { MachineZones, type ZoneListener } from "./machine-zones.ts";
 
 /** Estimated memory of a machine without metadata, and the overhead of each metadata entry. */
 const MACHINE_BYTES = 700;
@@ -35,10 +36,16 @@ export function limitedBytes({
   return machines.bytes - agentCount * MACHINE_BYTES;
 }
 
+interface MachineListener extends ZoneListener {
+  /** A machine with this key among its `machineKeys` has been drained, or is no longer drained. */
+  drainChanged(machineKey: string): void;
+}
+
 /** Stores all machines, indexed by name (ignoring case), by agent, by lease, by address, and by owner. */
 export class Machines {
   /** The estimated memory of all machine records, in bytes: the sum of {@link machineBytes}. */
   bytes = 0;
+  readonly zones: MachineZones;
   readonly #byName = new RowMap<string, Machine>();
   readonly #byAgent = new Map<string, Machine>();
   readonly #byLease = new Map<LeaseId, Machine>();
@@ -48,14 +55,14 @@ export class Machines {
   readonly #drained = new Attachments<string>();
   readonly #ofOwner = new Attachments<string>();
   readonly #deadlines = new Deadlines();
-  readonly #onDrainChange: (key: string) => void;
+  readonly #listener: MachineListener;
   readonly #ledger: Tally;
   readonly #sorted = new SortedList<Machine>((a, b) => compareText(a.name, b.name));
   #values: readonly Machine[] | undefined;
 
-  /** @param onDrainChange - is called with a key of `machineKeys` when {@link drains} may have changed for the instances with that key. */
-  constructor(ledger: Tally, onDrainChange: (key: string) => void) {
-    this.#onDrainChange = onDrainChange;
+  constructor(ledger: Tally, listener: MachineListener) {
+    this.zones = new MachineZones(listener);
+    this.#listener = listener;
     this.#ledger = ledger;
   }
 
@@ -95,9 +102,14 @@ export class Machines {
     return this.#values;
   }
 
-  /** Whether an instance is on a drained machine. */
+  /** Whether an instance is on a drained machine, or names a drained zone as its own. */
   drains(instance: InstanceSpec): boolean {
-    return this.#drained.count(machineKeyOf(instance)) > 0;
+    return this.#drained.count(machineKeyOf(instance)) > 0 || this.zones.drainOf(ownZoneOf(instance)) !== undefined;
+  }
+
+  /** Returns the zone of an instance's machine. */
+  zoneOf(instance: InstanceSpec): string | undefined {
+    return this.zones.ofKey(machineKeyOf(instance));
   }
 
   /** Returns the drained machines that have this key among their `machineKeys`, sorted by name. */
@@ -134,16 +146,17 @@ export class Machines {
     this.#ofOwner.move(name.toLowerCase(), old?.owner, machine?.owner);
     this.#deadlines.set(name.toLowerCase(), machine === null ? undefined : machineDeadlineOf(machine));
     this.#replaceDrains(name.toLowerCase(), drainedKeys(old), drainedKeys(machine));
+    this.zones.replace(old, machine ?? undefined);
   }
 
   #replaceDrains(name: string, oldKeys: readonly string[], keys: readonly string[]): void {
     for (const key of oldKeys.filter((one) => !keys.includes(one))) {
       this.#drained.delete(key, name);
-      this.#onDrainChange(key);
+      this.#listener.drainChanged(key);
     }
     for (const key of keys.filter((one) => !oldKeys.includes(one))) {
       this.#drained.add(key, name);
-      this.#onDrainChange(key);
+      this.#listener.drainChanged(key);
     }
   }
 

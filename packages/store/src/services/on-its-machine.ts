@@ -3,9 +3,10 @@
 import { NODE_CHECKS_SERVICE, nodeInstanceId, nodeNameOf } from "@dister/model/consul-catalog";
 import { isAbsent, isInDoubt, machineChecksResult } from "@dister/model/services";
 import type { ServiceInstance } from "@dister/types";
-import type { ServiceSettings } from "@dister/types/internal";
+import { type ServiceSettings, stateVersionOf } from "@dister/types/internal";
 import { afterEvent } from "./health.ts";
 import { withAway, withMachineDrain } from "./instance-changes.ts";
+import { ZONES_VERSION } from "./machine-zones.ts";
 import type { Context } from "./service-edit.ts";
 
 /**
@@ -15,11 +16,11 @@ import type { Context } from "./service-edit.ts";
 const VOUCHING_LEASE_MS_MAX = 60_000;
 
 /**
- * Returns an instance updated to match its machine: whether the machine is drained, whether its agent is away, whether another
+ * Returns an instance updated to match its machine: its zone, whether the machine is drained, whether its agent is away, whether another
  * machine has its address, and what its checks say. Returns the same object if nothing changes.
  */
 export function onItsMachine(context: Context, settings: ServiceSettings, old: ServiceInstance): ServiceInstance {
-  const drained = withMachineDrain(old, context.state.machines.drains(old));
+  const drained = withMachineDrain(inZoneOfMachine(context, old), context.state.machines.drains(old));
   const isAway = lacksAgent(context, drained);
   const present = isAway === (drained.away ?? false) ? drained : withAway(context, settings, drained, isAway);
   const isReplaced = isInDoubt(present) && isAtTakenAddress(context, present);
@@ -28,6 +29,14 @@ export function onItsMachine(context: Context, settings: ServiceSettings, old: S
   if (machineChecks === instance.machineChecks) return instance;
   const { machineChecks: _old, ...rest } = instance;
   return { ...rest, ...(machineChecks && { machineChecks }) };
+}
+
+/** Returns an instance with the zone of its machine; the same object if nothing changes. */
+export function inZoneOfMachine({ state }: Context, old: ServiceInstance): ServiceInstance {
+  const machineZone = stateVersionOf(state.membership) < ZONES_VERSION ? undefined : state.machines.zoneOf(old);
+  if (machineZone === old.machineZone) return old;
+  const { machineZone: _old, ...instance } = old;
+  return { ...instance, ...(machineZone && { machineZone }) };
 }
 
 /** The machine of an instance is that of its agent, or else its node in Consul's catalog. */

@@ -1,6 +1,6 @@
 import { compareText } from "@dister/model/collections";
 import { nodeNameOf } from "@dister/model/consul-catalog";
-import { deadlineOf, instanceKey, isHealthy, isInDoubt, machineKeyOf, ServiceState } from "@dister/model/services";
+import { deadlineOf, instanceKey, isHealthy, isInDoubt, machineKeyOf, machineKeys, ownZoneOf, ServiceState } from "@dister/model/services";
 import { type LeaseId, LIMITS, type ServiceInstance } from "@dister/types";
 import { CHECK_TIMING, type InstanceName, type ServiceRecord, type Writers } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
@@ -78,15 +78,19 @@ export class Services {
   readonly #atNode = new Attachments<string>();
   /** By `machineKeyOf`. */
   readonly #onMachine = new Attachments<string>();
+  /** By `ownZoneOf`. */
+  readonly #namingZone = new Attachments<string>();
   readonly #ofOwner = new Attachments<string>();
   readonly #recordsOfOwner = new Attachments<string>();
   readonly #deadlines = new Deadlines();
   /** The instances whose field `machineDrained` differs from the mode of their machine. */
   readonly #wrongDrains = new Set<string>();
-  readonly #machines: Pick<Machines, "drains">;
+  /** The instances whose field `machineZone` differs from the zone of their machine. */
+  readonly #wrongZones = new Set<string>();
+  readonly #machines: Pick<Machines, "drains" | "zoneOf" | "zones">;
   readonly #ledger: Tally;
 
-  constructor(ledger: Tally, ofLease: Attachments, machines: Pick<Machines, "drains">) {
+  constructor(ledger: Tally, ofLease: Attachments, machines: Pick<Machines, "drains" | "zoneOf" | "zones">) {
     this.#machines = machines;
     this.#ofLease = ofLease;
     this.#ledger = ledger;
@@ -158,6 +162,13 @@ export class Services {
     return this.#sorted([...new Set(keys)].flatMap((key) => this.#onMachine.of(key)));
   }
 
+  /** Returns the instances that are on the machines of a zone, or name it as their own, sorted by service and position. */
+  inZone(zone: string): StoredInstance[] {
+    const keys = this.#machines.zones.machinesOf(zone).flatMap(machineKeys);
+    const onMachines = [...new Set(keys)].flatMap((key) => this.#onMachine.of(key));
+    return this.#sorted([...new Set([...onMachines, ...this.#namingZone.of(zone)])]);
+  }
+
   /** Returns the instances of an owner, sorted by service and position. */
   ofOwner(owner: string): StoredInstance[] {
     return this.#sorted(this.#ofOwner.of(owner));
@@ -179,6 +190,21 @@ export class Services {
   /** Call this when a machine with this key among its `machineKeys` has been drained, or is no longer drained. */
   drainChanged(machineKey: string): void {
     for (const key of this.#onMachine.each(machineKey)) this.#indexDrain(key, this.#instances.get(key)!.instance);
+  }
+
+  /** Call this when a zone has been drained, or is no longer drained. */
+  zoneDrainChanged(zone: string): void {
+    for (const key of this.#namingZone.each(zone)) this.#indexDrain(key, this.#instances.get(key)!.instance);
+  }
+
+  /** Returns the instances whose field `machineZone` differs from the zone of their machine, sorted by service and position. */
+  withWrongZone(): InstanceName[] {
+    return this.#wrongZones.size === 0 ? [] : this.#sorted([...this.#wrongZones]).map(nameOf);
+  }
+
+  /** Call this when the zone of the instances with this `machineKeyOf` may have changed. */
+  machineZoneChanged(machineKey: string): void {
+    for (const key of this.#onMachine.each(machineKey)) this.#indexZone(key, this.#instances.get(key)!.instance);
   }
 
   countOfLease(lease: LeaseId): number {
@@ -236,7 +262,9 @@ export class Services {
     );
     this.#onMachine.move(key, old && machineKeyOf(old.instance), next && machineKeyOf(next.instance));
     this.#ofOwner.move(key, old?.instance.owner, next?.instance.owner);
+    this.#namingZone.move(key, old && ownZoneOf(old.instance), next && ownZoneOf(next.instance));
     this.#indexDrain(key, next?.instance);
+    this.#indexZone(key, next?.instance);
     const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
     if (next !== undefined) countInstance(this.#ledger, next, 1);
     if (old !== undefined) countInstance(this.#ledger, old, -1);
@@ -254,6 +282,11 @@ export class Services {
     const isWrong = instance !== undefined && (instance.machineDrained ?? false) !== this.#machines.drains(instance);
     if (isWrong) this.#wrongDrains.add(key);
     else this.#wrongDrains.delete(key);
+  }
+
+  #indexZone(key: string, instance: ServiceInstance | undefined): void {
+    if (instance !== undefined && instance.machineZone !== this.#machines.zoneOf(instance)) this.#wrongZones.add(key);
+    else this.#wrongZones.delete(key);
   }
 
   /** The order of an index depends on when a member has loaded its state, so no result may follow that order. */

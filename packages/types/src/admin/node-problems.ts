@@ -20,6 +20,10 @@ export const NODE_PROBLEMS = Object.freeze({
   sameName: "warning",
   /** A cluster of more than one server stops if one more voter fails: it has two voters, or too many are down or damaged. */
   noSpareVoter: "warning",
+  /** One zone has at least half of the voters, although the machines are in three or more zones. */
+  zoneVoters: "warning",
+  /** As `zoneVoters`, but the machines are in only two zones, where no placement of the voters can avoid that. */
+  twoZones: "info",
   /** A member is not connected, whether it votes or not. */
   memberDown: "warning",
   /** A connected member has not reported its problems within 300 ms. */
@@ -76,6 +80,8 @@ export const NODE_PROBLEMS = Object.freeze({
   agent: "warning",
   /** A service file is not in effect. */
   serviceFile: "warning",
+  /** The metadata of a machine is not in effect, or a node with `PreferZone` has lost its zone. */
+  meta: "warning",
   /** A node cannot run a health check that is assigned to it. */
   check: "warning",
 } as const satisfies Record<string, (typeof SEVERITIES)[number]>);

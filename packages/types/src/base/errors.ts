@@ -184,6 +184,8 @@ export const CONFLICT_CONDITIONS = [
   "adminRemains",
   "nameFree",
   "renameAllowed",
+  /** The drain of a zone would leave a service without instances. */
+  "instancesLeft",
   "belowLimit",
   "stopped",
   "hasCa",

@@ -92,6 +92,8 @@ export const ROUTES = Object.freeze({
 
   "machine.list": read("GET /api/v1/machines"),
   "machine.setMode": command("PUT /api/v1/machines/{name}/mode"),
+  "zone.list": read("GET /api/v1/zones"),
+  "zone.setMode": command("PUT /api/v1/zones/{name}/mode"),
   "machine.leave": internal(once("POST /api/v1/machines/leave")),
   "member.list": read("GET /api/v1/members"),
   "member.add": once("POST /api/v1/batch/add-members"),

@@ -38,12 +38,36 @@ export interface MachineStopCommand {
   readonly agent: string;
 }
 
-/** Creates or replaces an external node of Consul's catalog. If the machine has an agent, its address stays. */
+/** Creates or replaces an external node of Consul's catalog. If the machine has an agent, its address stays, and so does metadata from that agent. */
 export interface MachineSetCommand extends Pick<Machine, "name" | "address" | "meta" | "consul"> {
   readonly type: "machineSet";
 }
 
-/** Drains a machine with its present and future instances, or resumes it. Rejected with `DISTER_ERR_MACHINE_NOT_FOUND`. */
+/** Replaces the metadata of a machine with that of its agent. Rejected with `DISTER_ERR_MACHINE_NOT_FOUND`. */
+export interface MachineMetaCommand extends Pick<Machine, "name" | "meta"> {
+  readonly type: "machineMeta";
+  /** Present for a member: its aliases, by which the instances without an agent get its zone. */
+  readonly aliases?: readonly string[] | undefined;
+}
+
+/**
+ * Drains the present and future machines of a zone, or ends that drain. Rejected with `DISTER_ERR_MACHINE_NOT_FOUND` if the zone has
+ * no machine, and with `DISTER_ERR_CONFLICT` if the drain would leave a service without instances.
+ */
+export interface ZoneModeCommand {
+  readonly type: "zoneMode";
+  readonly zone: string;
+  readonly mode: MachineMode;
+  /** Default: the reason of the zone's present drain. */
+  readonly reason?: string | undefined;
+  /** Drains even the last instances of a service. */
+  readonly isForced?: true | undefined;
+}
+
+/**
+ * Drains a machine with its present and future instances, or ends that drain. A drain of its zone stays. Rejected with
+ * `DISTER_ERR_MACHINE_NOT_FOUND`.
+ */
 export interface MachineModeCommand {
   readonly type: "machineMode";
   readonly name: string;
@@ -79,6 +103,8 @@ export type MachineCommand =
   | MachineJoinCommand
   | MachineStopCommand
   | MachineSetCommand
+  | MachineMetaCommand
   | MachineModeCommand
+  | ZoneModeCommand
   | MachineDeleteCommand
   | MachineRenameCommand;

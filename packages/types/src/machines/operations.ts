@@ -8,9 +8,14 @@ import { text } from "../services/field-schemas.ts";
 import { ModeWrittenSchema } from "../services/replies.ts";
 import { WaitQuerySchema } from "../services/schemas.ts";
 import { MACHINE_MODES } from "./records.ts";
+import { isZoneName, ZONE_NAME_RULE } from "./zone-name.ts";
 
 const name = text(LIMITS.nameCharsMax).min(1);
 const mode = z.enum(MACHINE_MODES, { error: "active or draining" });
+const reason = text(LIMITS.reportOutputCharsMax)
+  .regex(/^\P{Cc}*$/u, { error: "one line" })
+  .optional();
+const zone = z.string().refine(isZoneName, { error: ZONE_NAME_RULE });
 
 const role = z.enum(["server", "monitor", "client", "external"]);
 const state = z.enum(["alive", "away", "unknown"]);
@@ -27,6 +32,8 @@ const MachineViewSchema = z
     state: state.describe("`away`: a member does not answer, or an agent has no lease. `unknown`: an external node."),
     mode,
     reason: z.string().exactOptional().describe("Why it is drained."),
+    zone: z.string().exactOptional().describe("The `zone` in its metadata."),
+    zoneDrained: z.literal(true).exactOptional().describe("Its whole zone is drained."),
     owner: z.string().exactOptional().describe("Name of the token that owns the record."),
     services: listOf(
       z.object({
@@ -41,6 +48,23 @@ const MachineViewSchema = z
   })
   .meta({ id: "Machine" });
 
+const ZoneViewSchema = z
+  .object({
+    name: z.string().describe("Empty for the machines and instances that have no zone."),
+    mode,
+    reason: z.string().exactOptional().describe("Why it is drained."),
+    machines: count,
+    voters: count,
+    services: listOf(
+      z.object({
+        name: z.string(),
+        instances: count.describe("Number of the service's instances in this zone."),
+        inUse: count.describe("How many of these instances callers can get."),
+      }),
+    ).describe("Only the services that the caller can read."),
+  })
+  .meta({ id: "Zone" });
+
 export const MACHINE_OPERATIONS = {
   "machine.list": operation({
     summary: "Returns a page of machines with their services",
@@ -53,6 +77,7 @@ export const MACHINE_OPERATIONS = {
       role: role.optional().describe("Only machines with this role."),
       state: state.optional().describe("Only machines in this state."),
       mode: mode.optional().describe("Only machines in this mode."),
+      zone: zone.optional().describe("Only machines in this zone."),
     }),
     reply: countedListOf(MachineViewSchema),
     rights: "`observe`; with `name`, `agent` for that machine is enough",
@@ -72,17 +97,32 @@ export const MACHINE_OPERATIONS = {
   "machine.setMode": operation({
     summary: "Takes a machine with all its instances out of use, or puts it back",
     query: WaitQuerySchema.extend({ name }),
-    body: jsonBody(
-      z.strictObject({
-        mode,
-        reason: text(LIMITS.reportOutputCharsMax)
-          .regex(/^\P{Cc}*$/u, { error: "one line" })
-          .optional(),
-      }),
-    ),
+    body: jsonBody(z.strictObject({ mode, reason })),
     reply: ModeWrittenSchema,
     rights: "`operate`, or `agent` for the machine",
     needs: ({ query }) => machineNeeds(query.name),
+    waitMs: ({ waitMs }) => waitMs,
+  }),
+  "zone.list": operation({
+    summary: "Returns a page of zones with the instances of each service. It is empty if nothing has a zone",
+    query: PageQuerySchema,
+    reply: countedListOf(ZoneViewSchema),
+    rights: "`observe`",
+    needs: only("observe"),
+  }),
+  "zone.setMode": operation({
+    summary: "Takes a zone with all its machines and instances out of use, or puts it back",
+    query: WaitQuerySchema.extend({ name: zone }),
+    body: jsonBody(
+      z.strictObject({
+        mode,
+        reason,
+        force: z.boolean().default(false).describe("Drains the zone even if that leaves a service without instances."),
+      }),
+    ),
+    reply: ModeWrittenSchema,
+    rights: "`operate`",
+    needs: only("operate"),
     waitMs: ({ waitMs }) => waitMs,
   }),
 };

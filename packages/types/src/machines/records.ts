@@ -16,6 +16,14 @@ export interface AgentPlace {
   readonly boot: string;
 }
 
+/** The drain of a zone, as each machine of that zone records it. */
+export interface ZoneDrain {
+  /** Why the zone is drained; empty if no reason was given. */
+  readonly reason: string;
+  /** False if the machine is also drained by itself, and so stays drained when the drain of its zone ends. */
+  readonly isOnlyDrain: boolean;
+}
+
 /** A machine in the state machine. A member has a record only if it has been an agent, is drained, or has metadata. */
 export interface Machine {
   /** The name of the machine. No two machines have the same name, ignoring case. */
@@ -27,14 +35,18 @@ export interface Machine {
    */
   readonly aliases: readonly string[];
   readonly mode: MachineMode;
-  /** Metadata that was set through Consul's `catalog/register`. */
+  /** Metadata from its agent, or else from Consul's `catalog/register`. The name `zone` sets the machine's zone. */
   readonly meta: Readonly<Record<string, string>>;
+  /** Present if `meta` comes from its agent. `catalog/register` then does not change it. */
+  readonly hasAgentMeta?: true;
   /** The id and the further addresses of the node, if `catalog/register` has set either. An id that was not set is empty. */
   readonly consul?: { readonly id: string; readonly taggedAddresses: Readonly<Record<string, string>> } | undefined;
   /** The index of the log entry that last changed this machine record. */
   readonly modifyIndex: number;
   /** Why it is drained. */
   readonly reason?: string;
+  /** Present while its zone is drained. The machine is then `draining`. */
+  readonly zoneDrain?: ZoneDrain;
   /** Name of the token that created the record, or with which its agent has joined. */
   readonly owner?: string;
   /** Id of its agent. A machine without an agent is a member, or an external node of Consul's catalog. */

@@ -111,7 +111,7 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
   readonly mode: InstanceMode;
   /** Present while the holder of the instance's lease drains it: the mode that the instance would have without this drain. */
   readonly operatorMode?: InstanceMode;
-  /** Present if the instance is `draining` only because its whole machine is drained. */
+  /** Present if the instance is `draining` only because its whole machine, or the zone in its own `meta`, is drained. */
   readonly machineDrained?: true;
   /** The zone of the instance's machine, if it has one. A `zone` in the instance's own `meta` takes precedence. */
   readonly machineZone?: string;

@@ -21,3 +21,12 @@ export interface DirectoryContent {
   /** The fields that were ignored because dister has no equivalent, by file name. */
   readonly omitted: ReadonlyMap<string, readonly string[]>;
 }
+
+/** What the service files of an agent say about its machine. */
+export interface DirectoryMeta {
+  readonly values: Readonly<Record<string, string>>;
+  /** Why the metadata of a file is invalid, by file name. The services of such a file still count. */
+  readonly errors: ReadonlyMap<string, string>;
+  /** False if a file could not be read, or has invalid metadata. A name that is missing in `values` may then be in that file. */
+  readonly isComplete: boolean;
+}

@@ -226,6 +226,16 @@ export interface StateReader {
    */
   drainedMachine(machineKey: string): Machine | undefined;
   /**
+   * Returns the drain of a zone; undefined if the zone is in use.
+   * @internal
+   */
+  zoneDrain(zone: string): { readonly reason: string } | undefined;
+  /**
+   * Returns the instances that a drain of a zone covers: those on its machines, and those that name it in their own metadata.
+   * @internal
+   */
+  instancesInZone(zone: string): PlacedInstance[];
+  /**
    * Returns the members as the applied entries define them.
    * @internal
    */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { nodeOfToken } from "@dister/model/access";
 import { NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
-import { definitionOf, joinConflict, previousAddress, redactInstance } from "@dister/model/services";
+import { definitionOf, hasOwnDrain, joinConflict, previousAddress, redactInstance } from "@dister/model/services";
 import {
   type Clock,
   type ClusterId,
@@ -10,7 +10,6 @@ import {
   LIMITS,
   type Logger,
   type Member,
-  type Membership,
   type NodeInfo,
   ROLE,
   type ServiceInstance,
@@ -22,7 +21,6 @@ import { parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas"
 import { type NameRecords, renameObstacle } from "../../cluster/membership/renaming.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
 import { tokenOf } from "../../dispatch/token-secret.ts";
-import type { Writes } from "../../dispatch/writes.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { LeaderCaller } from "../../gateway/retry.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
@@ -35,6 +33,7 @@ import {
 } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { assertRoomForMachine } from "../client-nodes/client-limit.ts";
+import { type AgentMetaParts, storeAgentMeta, takesAgentMeta } from "./agent-meta.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
 import { HeardAgents } from "./heard-agents.ts";
 
@@ -44,15 +43,13 @@ const PART_CHECKS = 100;
 /** The node that calls. */
 type From = Pick<NodeInfo, "id" | "ip" | "role">;
 
-interface AgentServerParts extends LeaderCaller {
+interface AgentServerParts extends LeaderCaller, AgentMetaParts {
   readonly state: AgentState & NameRecords & Pick<StateReader, "machineCount">;
   readonly agents: AgentRegistry;
   /** Returns the address of this member. */
   readonly address: () => string | undefined;
-  readonly membership: () => Membership;
   readonly host: HostStats | undefined;
   readonly reads: Pick<Reads, "ready">;
-  readonly writes: Writes;
   readonly cluster: () => ClusterId;
   readonly control: AccessControl;
   readonly clock: Clock;
@@ -139,7 +136,8 @@ export class AgentServer {
     const periodMs = heartbeatPeriodMs(request.leaseMs);
     if (waits) await this.#nextChange(id, untilHeartbeat(clock.nowMs(), id, periodMs));
     const wantsVotes = this.#heard.takeWanted(id);
-    if (!isAccepted) return { checksVersion: null, wantsVotes };
+    const isMetaDue = request.awaitsUpgrade && takesAgentMeta(this.#parts);
+    if (!isAccepted || isMetaDue) return { checksVersion: null, wantsVotes };
     return { checksVersion: agents.checksOf(id).version, instancesVersion: agents.versionOf(id), wantsVotes };
   }
 
@@ -150,14 +148,18 @@ export class AgentServer {
 
   /** Handles `agent.sync`. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again. */
   async sync(request: PeerRequest<"agent.sync">, from: From): Promise<AgentChecks> {
-    const { agents, reads } = this.#parts;
+    const { agents, reads, membership } = this.#parts;
     await reads.ready("linearizable");
-    await this.#authorize(request, from);
-    const { address, agent } = this.#ownMachine(request, from);
+    const auth = await this.#authorize(request, from);
+    const machine = this.#ownMachine(request, from);
+    const { address, agent } = machine;
+    const member = from.role === ROLE.client ? undefined : membership().members.find(({ id }) => id === from.id);
+    const sender = { machine, member, writer: auth && { auth } };
+    const meta = request.meta && (await storeAgentMeta(request.meta, sender, this.#parts));
     const { version, checks } = agents.checksOf(agent!);
     const offset = version === request.version ? request.offset : 0;
     const page = checks.slice(offset, offset + PART_CHECKS);
-    return { address, version, total: checks.length, checks: page.map((check) => agents.assigned(check)) };
+    return { address, version, total: checks.length, checks: page.map((check) => agents.assigned(check)), meta };
   }
 
   /** Handles `agent.stop`. */
@@ -349,9 +351,9 @@ export class AgentServer {
  * another name and at another address, or its clone. Nothing tells the two apart, so both records get the drain.
  */
 function drainedOrigin({ key, name, lastName }: AgentCredentials, state: NameRecords): Machine | undefined {
-  if (lastName === undefined || state.machine(name)?.mode === "draining") return undefined;
+  if (lastName === undefined || hasOwnDrain(state.machine(name))) return undefined;
   const origin = state.machine(lastName);
-  return origin?.mode === "draining" && origin.agent === agentIdOf({ key, name: lastName }) ? origin : undefined;
+  return hasOwnDrain(origin) && origin!.agent === agentIdOf({ key, name: lastName }) ? origin : undefined;
 }
 
 function needsOf({ name }: AgentCredentials): Permission[] {

@@ -17,6 +17,7 @@ import type { AgentCall, PeerReply, PeerRequest } from "../../peers/peer-calls.t
 import { Checker, type CheckerOptions, resultState } from "../health/checker.ts";
 import { ALL_EVERY_MS, ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
+import { OwnMeta } from "./own-meta.ts";
 import { ServiceDirectory, type ServiceFiles } from "./service-directory.ts";
 
 /** A refused agent tries to join this often per TTL of a lease, but it waits for at most `REFUSED_MS_MAX`. */
@@ -110,6 +111,7 @@ export class Agent {
   readonly #parts: AgentParts;
   readonly #options: AgentOptions;
   readonly #checker: Checker;
+  readonly #meta: OwnMeta;
   readonly #directory: ServiceDirectory | undefined;
   readonly #stopped = new AbortController();
   #sender: ReportSender | undefined;
@@ -145,6 +147,7 @@ export class Agent {
     this.#options = options;
     this.#hasHadIp = parts.identity.current.ownIp === parts.self.info().ip;
     this.#readAddresses();
+    this.#meta = new OwnMeta(options);
     this.#directory =
       options.directory &&
       new ServiceDirectory({
@@ -154,6 +157,10 @@ export class Agent {
         clock,
         rng,
         logger,
+        onMeta: (meta) => {
+          this.#meta.setFiles(meta);
+          this.#isOutdated.resolve();
+        },
         credentials: () => this.credentials(),
         stored: async () => link.call("agent.instances", await this.credentials()),
       });
@@ -163,12 +170,12 @@ export class Agent {
   }
 
   /**
-   * Starts the agent if this node was an agent before its restart, or has a service directory.
+   * Starts the agent if this node was an agent before its restart, or has a service directory or metadata.
    * @param isNeeded - starts the agent in any case.
    */
   start(isNeeded = false): void {
     const wasAgent = this.#parts.identity.current.agentKey !== undefined;
-    if (isNeeded || wasAgent || this.#options.directory?.isSet) void this.#run();
+    if (isNeeded || wasAgent || this.#options.directory?.isSet || !this.#meta.isEmpty) void this.#run();
   }
 
   /** Reads the service files again. */
@@ -251,13 +258,16 @@ export class Agent {
       addresses: this.#addresses,
       knownAddress: this.#knownAddress,
       isCopy: this.#refusedMs > COPY_LEASES * this.#leaseMs,
+      ...(this.#meta.awaitsUpgrade && { awaitsUpgrade: true }),
     };
   }
 
   /** What keeps this agent from registering and checking the instances of its machine. */
   get problems(): Finding[] {
-    if (!this.#isRefusedForGood)
-      return [...this.#addressProblems, ...this.#checker.problems, ...(this.#directory?.problems ?? [])];
+    if (!this.#isRefusedForGood) {
+      const ofSettings = [...(this.#directory?.problems ?? []), ...this.#meta.problems];
+      return [...this.#addressProblems, ...this.#checker.problems, ...ofSettings];
+    }
     const title = `The servers refuse the agent (${this.#problem})`;
     return [
       { type: "agent", title, advice: "Its services are neither registered nor checked until the servers accept it." },
@@ -266,12 +276,12 @@ export class Agent {
 
   /** The zone of this machine, by its own settings. It can change when the service files are read again. */
   get zone(): string | undefined {
-    return this.#options.meta?.["zone"];
+    return this.#meta.zone;
   }
 
   /** The {@link zone}, if callers on this machine are to stay in it. */
   get preferredZone(): string | undefined {
-    return this.#options.preferZone ? this.zone : undefined;
+    return this.#meta.preferredZone;
   }
 
   get keptName(): KeptName | undefined {
@@ -338,6 +348,7 @@ export class Agent {
   #joinOnce(): Promise<string> {
     if (this.#joined !== undefined) return this.#joined;
     const joined = this.#joinAsRecorded().then(async (id) => {
+      this.#meta.joined();
       await this.#saveName();
       return id;
     });
@@ -418,12 +429,18 @@ export class Agent {
     }
   }
 
-  /** Receives the next page of the checks that the agent must run. @returns true if it was the last one. */
+  /**
+   * Sends the metadata of the machine if the cluster lacks it, and receives the next page of the checks that the agent must run.
+   * @returns true if it was the last page.
+   */
   async #sync(): Promise<boolean> {
     const received = this.#received;
+    await this.#directory?.firstRead;
     this.#isOutdated = Promise.withResolvers();
-    const request = { ...(await this.credentials()), version: received.version, offset: received.checks.length };
-    const { address, version, total, checks } = await this.#parts.link.call("agent.sync", request);
+    const meta = this.#meta.unsent;
+    const request = { ...(await this.credentials()), version: received.version, offset: received.checks.length, meta };
+    const { address, version, total, checks, meta: outcome } = await this.#parts.link.call("agent.sync", request);
+    if (meta !== undefined) this.#meta.answered(meta, outcome);
     this.#knownAddress = address;
     this.#refusedMs = 0;
     if (this.#stopped.signal.aborted || (version === received.version && checks.length === 0)) return true;
@@ -440,8 +457,9 @@ export class Agent {
   #report(error: unknown): void {
     const { logger } = this.#parts;
     const problem = error === undefined ? undefined : (error as Error).message;
-    // A client node without a token is in order as long as it has no services to register.
-    const lacksToken = isDisterError(error, "DISTER_ERR_FORBIDDEN") && this.#options.directory?.isSet === true;
+    // A client node without a token is in order as long as it has neither services nor metadata to register.
+    const needsToken = this.#options.directory?.isSet === true || !this.#meta.isEmpty;
+    const lacksToken = isDisterError(error, "DISTER_ERR_FORBIDDEN") && needsToken;
     this.#isRefusedForGood = isDisterError(error, "DISTER_ERR_CONFLICT") || lacksToken;
     if (problem === this.#problem) return;
     this.#problem = problem;

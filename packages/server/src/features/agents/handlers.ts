@@ -1,9 +1,8 @@
 // The operations on machines. The list joins three sources: the members, the table of machines, and the tokens of nodes.
 
-import { isIP } from "node:net";
 import { nodeOfToken } from "@dister/model/access";
 import { compareText } from "@dister/model/collections";
-import { isAway, isHealthy, machineKeys, memberMachine } from "@dister/model/services";
+import { isAway, isHealthy, machineKeys, zoneOfMachine } from "@dister/model/services";
 import type { Member, NodeId, StateReader, Transport } from "@dister/types";
 import {
   conflict,
@@ -20,11 +19,9 @@ import type { Reads } from "../../gateway/reads.ts";
 import { roleName } from "../../peers/role-names.ts";
 import { withPropagation } from "../services/handlers.ts";
 import type { PropagationTracker } from "../watches/propagation.ts";
+import { resolvedMachine } from "./member-machine.ts";
 
-/** Maximum number of resolved addresses of one member that are stored when its machine is drained. */
-const RESOLVED_MAX = 16;
-
-interface MachineParts {
+export interface MachineParts {
   readonly self: NodeId;
   readonly state: StateReader;
   readonly members: () => readonly Member[];
@@ -57,7 +54,7 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
     "machine.setMode": async ({ query: { name, minWaitMs }, body: { mode, reason } }, call) => {
       if (mode !== "active") assertOneMachine(name, parts);
       const found = members().find((member) => isSameName(member.name, name));
-      const member = found && (await resolvedMachine(found, parts));
+      const member = found && (await resolvedMachine(found, state.machine(name), parts.network));
       const written = await writes.writeAndReply(
         {
           type: "machineMode",
@@ -84,7 +81,7 @@ function matches(machine: KnownMachine, query: OperationInput<"machine.list">["q
   return (
     (name === undefined || isSameName(machine.name, name)) &&
     (contains === undefined || containsText([machine.name, machine.address], contains)) &&
-    (["role", "state", "mode"] as const).every((field) => query[field] === undefined || query[field] === machine[field])
+    (["role", "state", "mode", "zone"] as const).every((field) => query[field] === undefined || query[field] === machine[field])
   );
 }
 
@@ -118,8 +115,8 @@ async function knownMachines(parts: MachineParts, only: string | undefined): Pro
   const ofMembers = new Map<string, KnownMachine>();
   for (const member of members()) {
     const { id, name, role } = member;
-    const { address, aliases } = await resolvedMachine(member, parts);
     const record = state.machine(name);
+    const { address, aliases } = await resolvedMachine(member, record, parts.network);
     const isAgentElsewhere =
       record?.address !== address &&
       members().some((one) => isSameName(one.name, name) && one.address.host === record?.address);
@@ -140,25 +137,19 @@ async function knownMachines(parts: MachineParts, only: string | undefined): Pro
 
 function knownMachine(machine: Machine): KnownMachine {
   const { name, address, mode, reason, owner, agent } = machine;
+  const zone = zoneOfMachine(machine);
   const common = {
     name,
     address,
     mode,
     ...(reason && { reason }),
+    ...(zone && { zone }),
+    ...(machine.zoneDrain && { zoneDrained: true as const }),
     ...(owner && { owner }),
     keys: machineKeys(machine),
   };
   if (agent === undefined) return { ...common, role: "external", state: "unknown" };
   return { ...common, role: "client", state: isAway(machine) ? "away" : "alive" };
-}
-
-/**
- * Returns the machine of a member, with its host name resolved. Its programs may register with an IP address instead of the name.
- */
-async function resolvedMachine(member: Member, { network }: MachineParts) {
-  const { host } = member.address;
-  const resolved = host === "" || isIP(host) !== 0 ? [] : await network.lookup(host).catch(() => []);
-  return memberMachine(member, resolved.slice(0, RESOLVED_MAX));
 }
 
 /** Returns the services with instances whose `machineKeyOf` is one of `keys`. */

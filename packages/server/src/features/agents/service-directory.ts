@@ -1,18 +1,26 @@
 import type { CatalogNode } from "@dister/model/consul-catalog";
 import { retry } from "@dister/model/scheduling";
 import { type Clock, isDisterError, type LogFields, type Logger, type Rng, type ServiceSpec } from "@dister/types";
-import { type Check, checksOf, type DirectoryContent, type Finding } from "@dister/types/internal";
+import { type Check, checksOf, type DirectoryContent, type DirectoryMeta, type Finding } from "@dister/types/internal";
 import type { AgentCredentials, AgentInstances, AssignedCheck } from "../../peers/agent-messages.ts";
 import { instanceKeyOf } from "../health/instances.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { type Change, changesOf, keyOf } from "./directory-changes.ts";
 
 /** The service files as they were read. It is a function, because the instances depend on the name and the address of the node. */
-export type ServiceFiles = (node: CatalogNode) => DirectoryContent;
+export interface ServiceFiles {
+  (node: CatalogNode): DirectoryContent;
+  /** Default: no metadata. */
+  readonly meta?: DirectoryMeta;
+}
+
+const NO_META: DirectoryMeta = { values: {}, errors: new Map(), isComplete: true };
 
 interface ServiceDirectoryParts {
   /** Reads the service files. @throws Error if the directory cannot be read. */
   readonly read: () => Promise<ServiceFiles>;
+  /** Is called after each attempt to read the files. */
+  readonly onMeta?: (meta: DirectoryMeta) => void;
   readonly credentials: () => Promise<Pick<AgentCredentials, "name" | "key">>;
   readonly stored: () => Promise<AgentInstances>;
   readonly write: AgentWrite;
@@ -29,6 +37,8 @@ interface ServiceDirectoryParts {
  * request during a pass sets `#isDue`, which causes one more pass. No pass runs before the agent has joined (`#hasJoined`).
  */
 export class ServiceDirectory {
+  /** Resolves when the first attempt to read the files has ended. */
+  readonly firstRead: Promise<unknown>;
   readonly #parts: ServiceDirectoryParts;
   /** The files from the last successful read. Undefined if the directory has never been readable. */
   #files: Promise<ServiceFiles | undefined>;
@@ -52,6 +62,7 @@ export class ServiceDirectory {
   constructor(parts: ServiceDirectoryParts) {
     this.#parts = parts;
     this.#files = this.#read(undefined);
+    this.firstRead = this.#files;
   }
 
   /** The files, or the whole directory, whose services are not registered as they are written. */
@@ -98,10 +109,12 @@ export class ServiceDirectory {
       const files = await this.#parts.read();
       this.#warned.clear();
       this.#readFailure = undefined;
+      this.#parts.onMeta?.(files.meta ?? NO_META);
       return files;
     } catch (error) {
       this.#readFailure = (error as Error).message;
       this.#parts.logger.error("service directory not read", { reason: this.#readFailure });
+      this.#parts.onMeta?.({ ...NO_META, isComplete: false });
       return before;
     }
   }
@@ -196,7 +209,7 @@ export class ServiceDirectory {
 }
 
 /** True unless the error passes by itself. A full state or table may last, so an operator must hear of it. */
-function isRefusal(error: unknown): boolean {
+export function isRefusal(error: unknown): boolean {
   return !isDisterError(error) || !error.retryable || ["DISTER_ERR_STATE_FULL", "DISTER_ERR_BUSY"].includes(error.code);
 }
 

@@ -21,6 +21,7 @@ import { instanceHealthOf } from "./instance-health.ts";
 import { limitProblems } from "./limit-problems.ts";
 import { NAMES_MAX, namesText } from "./names.ts";
 import { spareVoterProblems, type VoterFacts } from "./quorum.ts";
+import { zoneProblems } from "./zone-problems.ts";
 
 /** The number of nodes that the description of another cluster names. */
 const NODES_SHOWN = 5;
@@ -43,6 +44,7 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
   const faults = [
     ...others.map(otherClusterProblem),
     ...membershipProblems(facts),
+    ...zoneProblems(facts),
     ...sameNameProblems(members.filter(({ id }) => isUp(id))),
     ...awayProblems(facts),
     ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.instances.flatMap(machineCheckProblems) ?? []),

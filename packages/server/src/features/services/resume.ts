@@ -1,4 +1,4 @@
-import { machineKeyOf } from "@dister/model/services";
+import { machineKeyOf, ownZoneOf, zoneOfMachine } from "@dister/model/services";
 import { commandLine } from "@dister/model/text";
 import type { StateReader } from "@dister/types";
 import { conflict } from "@dister/types/internal";
@@ -9,7 +9,7 @@ import { conflict } from "@dister/types/internal";
  * @throws DisterError `DISTER_ERR_CONFLICT`.
  */
 export function assertResumable(
-  state: Pick<StateReader, "instance" | "drainedMachine">,
+  state: Pick<StateReader, "instance" | "drainedMachine" | "zoneDrain">,
   service: string,
   id: string,
 ): void {
@@ -17,6 +17,11 @@ export function assertResumable(
   if (instance === undefined) return;
   const stays = `${id} of ${service} would get no requests, because`;
   const machine = state.drainedMachine(machineKeyOf(instance));
+  const zone = [zoneOfMachine(machine), ownZoneOf(instance)].find((one) => one !== undefined && state.zoneDrain(one));
+  if (zone !== undefined) {
+    const advice = `Run "dister node resume --zone ${zone}" first`;
+    throw conflict("notDrained", `${stays} the zone ${zone} is drained. ${advice}`, { zone });
+  }
   if (machine !== undefined) {
     const advice = `Run "${commandLine("node resume", machine.name)}" first`;
     throw conflict("notDrained", `${stays} its machine is drained. ${advice}`, { machine: machine.name });

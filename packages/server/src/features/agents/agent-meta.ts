@@ -1,0 +1,50 @@
+// Stores the metadata that an agent has sent for its machine.
+
+import { isDeepStrictEqual } from "node:util";
+import { ZONES_VERSION } from "@dister/store/internal";
+import { isDisterError, type Member, type Membership } from "@dister/types";
+import { type Machine, stateVersionOf } from "@dister/types/internal";
+import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
+import type { WriteSource, Writes } from "../../dispatch/writes.ts";
+import type { MetaOutcome, SentMeta } from "../../peers/agent-messages.ts";
+import { resolvedMachine } from "./member-machine.ts";
+import { isRefusal } from "./service-directory.ts";
+
+export interface AgentMetaParts {
+  readonly membership: () => Membership;
+  readonly network: Pick<HostNetwork, "lookup">;
+  readonly writes: Writes;
+}
+
+interface Sender {
+  readonly machine: Machine;
+  /** Undefined for a client node. */
+  readonly member: Member | undefined;
+  readonly writer: WriteSource | undefined;
+}
+
+export function takesAgentMeta({ membership }: AgentMetaParts): boolean {
+  return stateVersionOf(membership()) >= ZONES_VERSION;
+}
+
+/** A refusal, such as that of a quota, is an outcome and not an error, because the agent must still get its checks. */
+export async function storeAgentMeta(
+  { values, isComplete }: SentMeta,
+  { machine, member, writer }: Sender,
+  parts: AgentMetaParts,
+): Promise<MetaOutcome> {
+  // An agent without metadata leaves that of `catalog/register` alone.
+  if (!machine.hasAgentMeta && Object.keys(values).length === 0) return { is: "stored" };
+  if (!takesAgentMeta(parts)) return { is: "tooEarly" };
+  const meta = isComplete || !machine.hasAgentMeta ? values : { ...machine.meta, ...values };
+  const aliases = member && (await resolvedMachine(member, machine, parts.network)).aliases;
+  const isSame = isDeepStrictEqual({ ...meta }, machine.meta) && isDeepStrictEqual(aliases ?? machine.aliases, machine.aliases);
+  if (machine.hasAgentMeta && isSame) return { is: "stored" };
+  try {
+    await parts.writes.write({ type: "machineMeta", name: machine.name, meta, aliases }, writer);
+    return { is: "stored" };
+  } catch (error) {
+    if (!isRefusal(error) || isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
+    return { is: "refused", reason: (error as Error).message };
+  }
+}

@@ -35,9 +35,10 @@ export type {
   InviteOptions,
   MachineFilter,
   MachinePage,
-  MachineView, ZoneView,
+  MachineView,
   NodePageOptions,
   NodesClient,
+  ZoneView,
 } from "./admin/nodes.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./admin/snapshot.ts";
 export type { Followed } from "./admin/subscribers.ts";

@@ -191,6 +191,8 @@ const OTHER_ROWS: readonly Row[] = [
     "/api/v1/watch?members=true",
   ].map((path): Row => [`GET ${path}`, ["observe"]]),
   ["PUT /api/v1/machines/missing/mode", ["operate|agent missing"], { mode: "active" }],
+  ["GET /api/v1/zones", ["observe"]],
+  ["PUT /api/v1/zones/missing/mode", ["operate"], { mode: "active" }],
   ["POST /api/v1/cluster/upgrade", ["operate"]],
   ["POST /api/v1/cluster/transfer", ["operate"], { to: "missing" }],
   ["POST /api/v1/batch/add-members", ["operate"], { addresses: ["127.0.0.1:1"] }],

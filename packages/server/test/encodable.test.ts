@@ -8,6 +8,7 @@ import { systemClock, systemRng } from "@dister/types/system";
 import { expect, it } from "vitest";
 import type { Handlers } from "../src/dispatch/call.ts";
 import { machineHandlers } from "../src/features/agents/handlers.ts";
+import { zoneHandlers } from "../src/features/agents/zone-handlers.ts";
 import { keyHandlers } from "../src/features/keys/handlers.ts";
 import { leaseHandlers } from "../src/features/leases/handlers.ts";
 import { LockClaims } from "../src/features/leases/lock-claims.ts";
@@ -109,6 +110,7 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
   "instance.deleteMany": [{ body: [{ name: "s", id: "i" }] }],
   "instance.setMode": [{ query: { name: "s", id: ["i"] }, body: { mode: "draining" } }],
   "machine.setMode": [{ query: { name: "node1" }, body: { mode: "draining", reason: "r" } }],
+  "zone.setMode": [{ query: { name: "east" }, body: { mode: "draining", reason: "r", force: true } }],
   "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttlMs: 1_000, quota: { bytes: 1 } } }],
   "token.revoke": [{ query: { id: ["A".repeat(16)] } }],
   "role.set": [{ query: { name: "r" }, body: { rules: ["kv:read p"], quota: { leases: 1 } } }],
@@ -184,6 +186,7 @@ const HANDLERS: Partial<Handlers> = {
   ...leaseHandlers({ ...(parts as object), claims: new LockClaims(parts) } as never),
   ...serviceHandlers(parts),
   ...machineHandlers({ members: () => [], writes } as never),
+  ...zoneHandlers({ writes } as never),
   ...tokenHandlers(parts),
 };
 

@@ -82,6 +82,7 @@ const READS: Record<
   "certificate.issue": { query: { key: "k" }, is: "denied" },
   "audit.list": { is: "about the node" },
   "machine.list": { is: "marked" },
+  "zone.list": { is: "marked" },
   "member.list": { is: "marked" },
   "cluster.status": { is: "about the node" },
   "cluster.clients": { is: "about the node" },

@@ -32,6 +32,9 @@ const sample =
 const withKey = (path: string, body?: unknown) => sample(path, body, () => api("PUT", "keys/doomed", "1"));
 const withService = (path: string, body?: unknown) => sample(path, body, () => register("doomed"));
 
+const addZone = () =>
+  cluster.leader!.write({ type: "machineSet", name: "far", address: "far.invalid", meta: { zone: "east" } });
+
 /** Returns a lock with a holder, and with a waiter that gets the lock after the first request. */
 async function contendedLock(name: string) {
   const held = await api("POST", `locks/${name}`, { ttlMs: TTL_MS });
@@ -89,6 +92,7 @@ const SAMPLES: Readonly<Record<string, readonly Sample[]>> = {
     },
   ],
   "PUT /api/v1/machines/{name}/mode": [sample("/api/v1/machines/node1/mode", { mode: "draining" })],
+  "PUT /api/v1/zones/{name}/mode": [sample("/api/v1/zones/east/mode", { mode: "draining" }, addZone)],
   "DELETE /api/v1/members/{name}": [async () => [`/api/v1/members/${followerName()}`]],
   "PUT /kv": [sample("/kv", { original: "1" })],
   "DELETE /kv": [withKey("/kv", ["doomed"])],

@@ -140,6 +140,8 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "certificate.issue": { query: { key: "k" }, code: "DISTER_ERR_DENIED" },
   "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
   "machine.list": {},
+  "zone.list": {},
+  "zone.setMode": { query: { name: "east" }, body: { mode: "active" }, code: "DISTER_ERR_MACHINE_NOT_FOUND" },
   "machine.leave": { body: {}, code: "DISTER_ERR_DENIED" },
   "machine.setMode": {
     query: { name: "node1" },

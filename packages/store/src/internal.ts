@@ -16,8 +16,8 @@ export {
 } from "./commands.ts";
 export { HAND_OVER_VERSION } from "./owners/hand-over.ts";
 export { LAST_RESORT_END_VERSION } from "./services/commands.ts";
+export { ZONES_VERSION } from "./services/machine-zones.ts";
 export { instanceRevision, serviceRevision } from "./services/revisions.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { assertInstalled } from "./sqlite/installation.ts";
 export { STATE_VERSION } from "./state-version.ts";
-export { ZONES_VERSION } from "./services/machine-zones.ts";

@@ -24,6 +24,7 @@ const { machines: MACHINES, services: SERVICES, owners: OWNERS, hosts: HOSTS } =
 const NODE_CHECKS_SERVICE = "consul.checks";
 const AGENTS = ["A", "B", "C", "D", "E"].map((letter) => letter.repeat(16));
 const MEMBER_IDS = ["1", "2"].map((digit) => digit.repeat(16));
+const ZONES = ["east", "west"];
 const ROLES = ["one", "two", "anonymous"];
 const THREE_DAYS_MS = 72 * 3_600_000;
 const STEPS_MS = [0, 0, 0, 0, 0, 0, 0, 1, 1_000, 1_000, 10_000, 61_000, THREE_DAYS_MS];
@@ -86,13 +87,24 @@ export class RandomCluster {
       { type: "machineMode", name, mode: "active", member },
       { type: "leaseEnd", leases: [known?.lease ?? 1], isExpiry: true },
       { type: "machineStop", agent },
-      { type: "machineSet", name, address, meta: { rack: this.#pick(["a", "b"]) } },
+      { type: "machineSet", name, address, meta: { rack: this.#pick(["a", "b"]), ...this.#zoneMeta() } },
+      ...((this.#options.stateVersion ?? 6) < 6 ? [] : [this.#ofZone(name, member?.aliases)]),
       this.#pick<Command>([
         { type: "machineDelete", name },
         { type: "machineRename", from: name, name: this.#pick(MACHINES), agent: known?.agent && this.#pick(AGENTS) },
       ]),
     ]);
   };
+
+  #ofZone(name: string, aliases: readonly string[] | undefined): Command {
+    if (this.#chance(0.6)) return { type: "machineMeta", name, meta: this.#zoneMeta(), aliases };
+    const mode = this.#pick(["active", "draining"] as const);
+    return { type: "zoneMode", zone: this.#pick(ZONES), mode, isForced: this.#pick([true, undefined] as const) };
+  }
+
+  #zoneMeta(): Record<string, string> {
+    return this.#chance(0.8) ? { zone: this.#pick(ZONES) } : {};
+  }
 
   readonly #ofService = (): Command => {
     const name = this.#pick([...SERVICES, "web", "web", NODE_CHECKS_SERVICE]);

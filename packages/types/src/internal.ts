@@ -152,11 +152,12 @@ export type {
   MachineJoinCommand,
   MachineMetaCommand,
   MachineModeCommand,
-  ZoneModeCommand,
   MachineRenameCommand,
   MachineSetCommand,
   MachineStopCommand,
+  ZoneModeCommand,
 } from "./machines/commands.ts";
+export type { ZoneDrain } from "./machines/records.ts";
 export {
   type AgentPlace,
   MACHINE_MODES,
@@ -245,4 +246,3 @@ export {
   type WatchTarget,
   watchParameters,
 } from "./watches/events.ts";
-export type { ZoneDrain } from "./machines/records.ts";

@@ -13,6 +13,7 @@ import { printable } from "../terminal/table.ts";
 import { noteWait } from "../terminal/waiting.ts";
 import { machineLines } from "./machines.ts";
 import { clientText, statusText, withProblems } from "./status-text.ts";
+import { zonesText } from "./zones.ts";
 
 /** How long a new leader is awaited without `--timeout`, which has the same default. */
 const TRANSFER_MS = 10_000;
@@ -31,7 +32,7 @@ export async function showStatus(client: Client, applications: Applications): Pr
     return { data: report, text: withProblems(text, nodeProblems), exitCode };
   }
   const reply = {
-    data: report,
+    data: report as object,
     text: withProblems("client" in report ? clientText(report) : statusText(report), nodeProblems),
     hasStates: true,
     exitCode,
@@ -41,10 +42,20 @@ export async function showStatus(client: Client, applications: Applications): Pr
   // Ignore errors, so that a caller who may not list machines still gets the status.
   const lines = await machineLines(client).catch(() => []);
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
+  const zones = await client.nodes.zones().catch(() => []);
+  if (zones.length > 0) {
+    reply.text += `\n\n${zonesText(zones)}`;
+    reply.data = { ...report, zones };
+  }
   try {
     const problems = await applications.readProblems(client, nodeProblems);
     const text = withProblems(reply.text, problems);
-    return { ...reply, data: { ...report, problems }, text, exitCode: problems.length > 0 ? EXIT.problem : exitCode };
+    return {
+      ...reply,
+      data: { ...reply.data, problems },
+      text,
+      exitCode: problems.length > 0 ? EXIT.problem : exitCode,
+    };
   } catch (error) {
     if (!(error instanceof DisterError)) throw error;
     return {

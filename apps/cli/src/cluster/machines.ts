@@ -10,7 +10,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { formatTable, printable } from "../terminal/table.ts";
 
-const COLUMNS = ["Machine", "Address", "Role", "Status", "Mode", "Services"].map((title) => ({ title }));
+const COLUMNS = ["Machine", "Address", "Zone", "Role", "Status", "Mode", "Services"].map((title) => ({ title }));
 /** The maximum number of machine names in one line of `dister status`. */
 const NAMES_MAX = 10;
 /** The machines that `dister status` names, with the option of `dister node ls` that lists them. */
@@ -27,10 +27,13 @@ export interface DrainRequest extends WriteOptions {
 
 export async function listMachines(client: Client, filter: MachineFilter = {}): Promise<Reply> {
   const machines = await client.nodes.machines(filter);
-  const rows = machines.map(({ name, address, role, state, mode, reason, services }) => {
-    return [name, address, role, state, reason ? `${mode} (${reason})` : mode, machineServices(services).join(", ")];
+  const hasZones = machines.some(({ zone }) => zone !== undefined);
+  const rows = machines.map(({ name, address, zone = "-", role, state, mode, reason, services }) => {
+    const place = hasZones ? [address, zone] : [address];
+    return [name, ...place, role, state, reason ? `${mode} (${reason})` : mode, machineServices(services).join(", ")];
   });
-  return { data: machines, hasStates: true, text: formatTable(COLUMNS, rows) };
+  const columns = COLUMNS.filter(({ title }) => hasZones || title !== "Zone");
+  return { data: machines, hasStates: true, text: formatTable(columns, rows) };
 }
 
 /** The lines of `status` about machines that are drained or away. */
@@ -65,4 +68,21 @@ export async function confirmDrain(client: Client, name: string, io: Io, yes = f
 
 export async function drainMachine(client: Client, name: string, request: DrainRequest): Promise<Reply> {
   return propagatedReply(`${name} is draining`, await client.nodes.drain(name, request), request.waitMs);
+}
+
+/** Ends the drain of a machine, and tells if the drain of its zone keeps it out of use. */
+export async function resumeMachine(
+  client: Client,
+  name: string,
+  request: Omit<DrainRequest, "reason">,
+): Promise<Reply> {
+  const result = await client.nodes.resume(name, request);
+  // The change is stored, so a token that may not list machines changes nothing about its result.
+  const machines = await client.nodes.machines({ name }).catch(() => []);
+  const zone = machines.find(({ zoneDrained }) => zoneDrained)?.zone;
+  const fact =
+    zone === undefined
+      ? `${name} is back in service, subject to health checks`
+      : `${name} stays drained with its zone, until "dister node resume --zone ${zone}"`;
+  return propagatedReply(fact, result, request.waitMs);
 }

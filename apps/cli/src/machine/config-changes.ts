@@ -15,6 +15,7 @@ export interface WrittenConfig {
   readonly Ip?: string;
   readonly Listen?: string;
   readonly Role?: string;
+  readonly Meta?: Readonly<Record<string, string>>;
   readonly MinNode?: number;
   readonly Peers?: readonly string[];
   readonly Ports?: Partial<Ports>;
@@ -37,6 +38,8 @@ export type ConfigChanges = Record<string, unknown>;
 interface Request {
   readonly address?: string | undefined;
   readonly basePort?: number | undefined;
+  /** Replaces these names of the metadata. */
+  readonly meta?: WrittenConfig["Meta"];
   /** Servers to contact before those that the configuration lists. */
   readonly servers?: readonly ServerAddress[];
 }
@@ -48,12 +51,17 @@ export function portsFrom(basePort: number): Ports {
 }
 
 /** Returns the settings that differ from what is asked for. */
-export function configChanges(config: WrittenConfig, { address, basePort, servers = [] }: Request): ConfigChanges {
+export function configChanges(
+  config: WrittenConfig,
+  { address, basePort, meta = {}, servers = [] }: Request,
+): ConfigChanges {
   const oldHost = chosenAddress(config);
   const oldPorts = { ...DEFAULT_PORTS, ...config.Ports };
   const ports = basePort === undefined ? oldPorts : portsFrom(basePort);
   const changes = address === undefined || address === oldHost ? {} : addressChanges(config, address);
   if (!isDeepStrictEqual(ports, oldPorts)) changes["Ports"] = ports;
+  if (Object.entries(meta).some(([name, value]) => config.Meta?.[name] !== value))
+    changes["Meta"] = { ...config.Meta, ...meta };
 
   const lists = [
     { key: "Peers", port: "raft", before: config.Peers ?? [] },

@@ -17,6 +17,7 @@ import { printableLines } from "../terminal/output.ts";
 import { type ConfigChanges, portsFrom, type ServerAddress, WILDCARDS, type WrittenConfig } from "./config-changes.ts";
 import { withSetting } from "./config-text.ts";
 import { listenFailure } from "./listen-failure.ts";
+import { assertMeta } from "./meta.ts";
 import { setupError } from "./setup-error.ts";
 
 /** Options of `init` and `join`. */
@@ -26,6 +27,8 @@ export interface MachineOptions {
   readonly address?: string;
   /** The first of the node's three ports. */
   readonly basePort?: number;
+  /** Metadata of the machine. An existing node keeps its other names. */
+  readonly meta?: Readonly<Record<string, string>>;
   /** If set, the node keeps all its files in this directory and runs as the current user, instead of as a system service. */
   readonly dir?: string;
 }
@@ -90,6 +93,10 @@ export class Machine {
     return this.#options.basePort;
   }
 
+  get meta(): MachineOptions["meta"] {
+    return this.#options.meta;
+  }
+
   /** The address of the node's API, as `host:port`. */
   get api(): string {
     const { host = "127.0.0.1", loopback } = this.config?.Api ?? {};
@@ -133,6 +140,7 @@ export class Machine {
   async prepare(role: RoleName, serverHost: string): Promise<void> {
     const { configDirectory, data, certificates } = this.paths;
     const old = join(data, "dister.db");
+    assertMeta(this.meta);
     if (!NODE_NAME.test(this.name))
       throw setupError(`the host name ${this.name} is not a valid node name: choose one with --name`);
     if (exists(old))
@@ -183,6 +191,7 @@ export class Machine {
       Name: this.name,
       Role: role,
       Ip: address,
+      Meta: this.meta,
       ...(role !== "client" && { Listen: listen, Api, MinNode: minNode, SecretFile: paths.secret }),
       ClientSecretFile: paths.clientSecret,
       Peers: others.map(({ host, raft }) => writtenAddress(host, raft)),

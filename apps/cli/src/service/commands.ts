@@ -301,7 +301,7 @@ function readTags(text: string, earlier: readonly string[] = []): string[] {
   return [...earlier, ...readList(text).flatMap(splitTags)];
 }
 
-function readMeta(text: string, earlier: Readonly<Record<string, string>> = {}): Record<string, string> {
+export function readMeta(text: string, earlier: Readonly<Record<string, string>> = {}): Record<string, string> {
   const meta = splitMeta([joinMeta(earlier), text].filter(Boolean).join(","));
   if (meta === undefined) throw new InvalidArgumentError("Expected name=value, each name once.");
   return meta;

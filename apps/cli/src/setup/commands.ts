@@ -3,9 +3,9 @@ import { commandLine } from "@dister/model/text";
 import { LIMITS, ROLE } from "@dister/types";
 import { DEFAULT_PORTS, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type WaitFlags, withWait } from "../service/commands.ts";
+import { readMeta, type WaitFlags, withWait } from "../service/commands.ts";
 import type { Applications } from "../session/applications.ts";
-import { durationOption, readInteger, readPath } from "../session/arguments.ts";
+import { accumulating, durationOption, readInteger, readPath } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
@@ -120,6 +120,11 @@ function withMachine(command: Command, defaultAddress: string): Command {
   return command
     .option("--name <name>", "Name of the node (default: from the invitation, or the host name)", readName)
     .option("--address <host>", `Address of this machine for other nodes (default: ${defaultAddress})`, readAddress)
+    .option(
+      "--meta <name=value>",
+      "Comma-separated metadata of this machine; zone=NAME sets its zone",
+      accumulating(readMeta),
+    )
     .option(
       "--base-port <port>",
       `First of the node's three consecutive ports (default: ${DEFAULT_PORTS.raft})`,

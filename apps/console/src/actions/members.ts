@@ -39,7 +39,9 @@ export function toggleMachine(machine: MachineView): Action {
       mode === "active"
         ? "Callers stop using its instances until you resume it, even after a reboot."
         : "Callers use its instances again as long as their checks pass.",
-    disabledReason: denied("operate"),
+    disabledReason:
+      denied("operate") ??
+      (machine.zoneDrained && `Its zone is drained. Run dister node resume --zone ${machine.zone} first`),
     warning: () => lastInstancesWarning(machine),
     command: () => commandLine(method === "drain" ? "node drain" : "node resume", name),
     async run() {

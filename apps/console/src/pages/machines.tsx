@@ -15,6 +15,7 @@ import { Badge, Tags } from "../parts/labels.tsx";
 import { Card } from "../parts/layout.tsx";
 import { PageLinks } from "../parts/page-links.tsx";
 import { Table } from "../parts/table.tsx";
+import { hasZone } from "../parts/zone-counts.tsx";
 
 const PAGE_ROWS = 200;
 const MACHINE_BADGES = { alive: "passing", away: "critical", unknown: "unknown" };
@@ -52,6 +53,7 @@ export function Machines() {
             ({ address }) => address && <a href={hrefOf("services", { address })}>{visible(address)}</a>,
             "narrow",
           ],
+          ...(data?.items.some(hasZone) ? [["Zone", ({ zone = "" }: MachineView) => zone, "narrow"] as const] : []),
           ["Role", ({ role }) => role, "narrow"],
           ["Status", (machine) => <MachineState {...machine} />, "narrow"],
           ["Services", ({ services }) => <Tags tags={machineServices(services)} />],

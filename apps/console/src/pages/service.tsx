@@ -19,6 +19,7 @@ import { InstanceFilters } from "../parts/filters.tsx";
 import { Badge, Tags } from "../parts/labels.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
+import { hasZone } from "../parts/zone-counts.tsx";
 import { BakeCard } from "./bake.tsx";
 import { Balancing } from "./balancing.tsx";
 import { Callers } from "./callers.tsx";
@@ -186,6 +187,9 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
         ["Instance", link],
         ["State", (one) => <Badge state={stateOf(one)} />, "state"],
         ["Address", (one) => visible(addressOf(one)), "optional"],
+        ...(rows.some(hasZone)
+          ? [["Zone", ({ zone = "" }: Instance) => visible(zone), "narrow optional"] as const]
+          : []),
         ...(isManaged(application)
           ? []
           : [

@@ -11,6 +11,7 @@ import { InstanceFilters } from "../parts/filters.tsx";
 import { Badge, Tags } from "../parts/labels.tsx";
 import { Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
+import { hasZone, ZoneCounts } from "../parts/zone-counts.tsx";
 import { RolloutLines } from "./rollout.tsx";
 
 export function ServicesPage({ services, rollouts }: Cluster) {
@@ -37,6 +38,9 @@ export function ServicesPage({ services, rollouts }: Cluster) {
                 ["Service", ({ name }) => <a href={hrefOf(`services/${name}`, query)}>{name}</a>],
                 ["Instances", (service) => <Counts {...service} />, "broad"],
                 ["Health", (service) => <HealthBar {...service} />, "optional"],
+                ...(instances.some(hasZone)
+                  ? [["Zones", (service: Service) => <ZoneCounts instances={service.instances} />, "optional"] as const]
+                  : []),
                 ["Tags", ({ instances }) => <Tags tags={tagsOf(instances)} />, "optional"],
               ]}
             />

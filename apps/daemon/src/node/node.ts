@@ -147,7 +147,8 @@ export async function createNode(options: CreateNodeOptions = {}, ...surplus: un
 export async function openNode(config: Config, outputs: Outputs): Promise<RunningNode> {
   assertNodeVersion();
   assertPossible(config);
-  if (config.PreferZone) assertHasZone(config, (await readServiceFiles(config.Agent.directory).catch(() => undefined))?.meta);
+  if (config.PreferZone)
+    assertHasZone(config, (await readServiceFiles(config.Agent.directory).catch(() => undefined))?.meta);
   const logger = rateLimitedLogger(outputs.logger, clock);
   const closers: (() => unknown)[] = [];
   try {

@@ -15,6 +15,7 @@ import {
 import type { Entry } from "../definitions/checks.ts";
 import { Filter } from "../filter/filter.ts";
 import { SELECTORS } from "../filter/selectors.ts";
+import { Near } from "./near.ts";
 import { catalogQuery, oneService, selected, selectedNodes, selector } from "./selection.ts";
 import { viewNode, viewService } from "./views.ts";
 
@@ -26,7 +27,7 @@ export function catalogReads(parts: RouteParts): Routes {
     "GET catalog/service/": (call) => {
       const filter = new Filter(call, SELECTORS.catalogService);
       return {
-        ...oneService("catalog/service", call.name, parts),
+        ...oneService("catalog/service", call, parts),
         reply: (visible) => {
           const { entries, nodes } = selected(call, parts, visible);
           const view = flatViews(nodes, catalog.datacenter);
@@ -36,10 +37,11 @@ export function catalogReads(parts: RouteParts): Routes {
     },
     "GET catalog/nodes": (call) => {
       const filter = new Filter(call, SELECTORS.node);
+      const near = new Near(call, parts);
       return {
-        ...catalogQuery({ route: "catalog/nodes", name: "" }, parts),
+        ...near.keyed(catalogQuery({ route: "catalog/nodes", name: "" }, parts)),
         reply: (visible) => {
-          const nodes = selectedNodes(call, catalog.nodes.allFrozen(), visible);
+          const nodes = near.nodes(selectedNodes(call, catalog.nodes.allFrozen(), visible));
           return jsonJoined(filter.select(nodes, (node) => [viewNode(node, catalog.datacenter)]));
         },
       };

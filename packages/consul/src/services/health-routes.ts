@@ -30,7 +30,7 @@ export function healthRoutes(parts: RouteParts): Routes {
   return {
     "GET health/service/": (call) => serviceHealth(call, parts),
     "GET health/checks/": (call) => ({
-      ...oneService("health/checks", call.name, parts),
+      ...oneService("health/checks", call, parts),
       reply: checks(call, (visible) => selected(call, parts, visible)),
     }),
     "GET health/node/": (call) => ({
@@ -72,5 +72,5 @@ function serviceHealth(call: ConsulCall, parts: RouteParts): Query {
     };
     return jsonJoined(filter.select(entries, elementsOf));
   };
-  return { ...oneService("health/service", call.name, parts), reply };
+  return { ...oneService("health/service", call, parts), reply };
 }

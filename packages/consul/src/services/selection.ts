@@ -7,6 +7,7 @@ import { type Query, type RouteParts, waitsFor } from "../calls/route.ts";
 import type { Topic } from "../calls/topics.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
+import { Near } from "./near.ts";
 
 /** Even a query with a cached reply goes through the instances of its service. Up to this many take a few microseconds. */
 const FEW_INSTANCES = 50;
@@ -43,17 +44,18 @@ function numberSources(
 }
 
 /** As {@link catalogQuery}, for a query of one service. */
-export function oneService(route: Topic["route"], name: string, parts: RouteParts): Omit<Query, "reply"> {
+export function oneService(route: Topic["route"], call: ConsulCall, parts: RouteParts): Omit<Query, "reply"> {
+  const { name } = call;
   const { backend, indexes, catalog } = parts;
   const topic = { route, name: foldedName(name) };
   const service = () => backend.state.service(catalog.storedName(name));
-  return {
+  return new Near(call, parts).keyed<Omit<Query, "reply">>({
     ...catalogQuery(topic, parts),
     sources: () => [service(), indexes.topic(topic), backend.members(), ...numberSources(topic, parts)],
     isSmall: (isCached) => (service()?.instances.length ?? 0) <= FEW_INSTANCES && isCached(),
     // Try the lowercase name too, because a deleted service no longer has a stored name.
     index: (visible) => (visible.has(catalog.storedName(name)) || visible.has(topic.name) ? indexes.topic(topic) : 1),
-  };
+  });
 }
 
 /** Returns a predicate for the query parameters `tag` and `node-meta`. */
@@ -69,8 +71,8 @@ export function selector({ query }: ConsulCall, nodes: Nodes): (entry: Entry) =>
 }
 
 /**
- * Returns the instances of the service in the request's path that match the query parameters `tag` and `node-meta`, and their
- * nodes as they are now. There are no instances if the caller is not allowed to see the service.
+ * Returns the instances of the service in the request's path that match the query parameters `tag` and `node-meta`, in the order
+ * of `near`, and their nodes as they are now. There are no instances if the caller is not allowed to see the service.
  */
 export function selected(
   call: ConsulCall,
@@ -81,7 +83,7 @@ export function selected(
   const service = entries[0]?.service;
   if (service === undefined || !visible.has(service.name)) return { entries: [], nodes: parts.catalog.nodes };
   const nodes = nodesOf(service, parts);
-  return { entries: entries.filter(selector(call, nodes)), nodes };
+  return { entries: new Near(call, parts).entries(entries.filter(selector(call, nodes))), nodes };
 }
 
 function nodesOf(service: Service, { backend, catalog, indexes }: RouteParts): FrozenNodes {

@@ -66,7 +66,7 @@ export function viewSelf(node: CatalogNode, parts: RouteParts) {
       consul: { leader: String(isLeader), leader_addr: leaderAddress(parts), server: String(isServer(node)) },
       ...(node.member && { raft: { applied_index: String(indexes.applied), state: isLeader ? "Leader" : "Follower" } }),
     },
-    Meta: {},
+    Meta: node.machine?.meta ?? {},
   };
 }
 

@@ -50,6 +50,6 @@ export { ServiceIndex } from "./service-index.ts";
 export { hasFailed, type InstanceHealth, serviceProblems } from "./service-problems.ts";
 export { ServiceState } from "./service-state.ts";
 export { hasConsulWeight, inConsulUnit, type Weighted, weightOf } from "./weights.ts";
-export { staysInZone, type ZoneShare, ZoneWeights } from "./zone-weights.ts";
 export { countByZone, hasZones, NO_ZONE, zoneCountsOf } from "./zone-counts.ts";
+export { staysInZone, type ZoneShare, ZoneWeights } from "./zone-weights.ts";
 export { ownZoneOf, zoneOf, zoneOfMachine } from "./zones.ts";

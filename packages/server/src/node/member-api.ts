@@ -20,6 +20,7 @@ import type { LeaderHistory } from "../features/admin/leader-history.ts";
 import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
 import { agentWrite } from "../features/agents/agent-write.ts";
 import { machineHandlers } from "../features/agents/handlers.ts";
+import { zoneHandlers } from "../features/agents/zone-handlers.ts";
 import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
 import { Corrections } from "../features/corrections/corrections.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
@@ -102,6 +103,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const serviceReads = memberServiceReads(state, reads);
   const corrections = memberCorrections(components, { member, agents });
   const zones = new CallerZones(components, () => agents.own.preferredZone);
+  const machineParts = { self: self.id, state, members, reads, writes, transport, network, propagation };
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
@@ -118,7 +120,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
       propagation,
     }),
     ...healthHandlers({ peers, reads, clock }),
-    ...machineHandlers({ self: self.id, state, members, reads, writes, transport, network, propagation }),
+    ...machineHandlers(machineParts),
+    ...zoneHandlers(machineParts),
     ...tokenHandlers({ members, hasStateVersion, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),

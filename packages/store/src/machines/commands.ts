@@ -1,4 +1,11 @@
-import { definitionOf, hasOwnDrain, isAway, joinConflict, previousAddress, zoneOfMachine } from "@dister/model/services";
+import {
+  definitionOf,
+  hasOwnDrain,
+  isAway,
+  joinConflict,
+  previousAddress,
+  zoneOfMachine,
+} from "@dister/model/services";
 import { commandLine } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import {
@@ -24,10 +31,10 @@ import { limitedBytes, machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
 import { ZONE } from "../services/table.ts";
 import { withDrains } from "./drains.ts";
-import { setZoneMode } from "./zone-mode.ts";
 import { MOVED_CHECKS_VERSION, movedCheck } from "./moved-checks.ts";
 import { renameMachine } from "./rename.ts";
 import { ADDRESS, ALIASES, CONSUL_NODE, META, PLACE, REASON } from "./table.ts";
+import { setZoneMode } from "./zone-mode.ts";
 
 type Context = ApplyContext<LeasesState>;
 type Join = Omit<MachineJoinCommand, "type">;
@@ -81,7 +88,12 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   zoneMode: {
     tag: 34,
     since: ZONES_VERSION,
-    codec: struct({ zone: ZONE, mode: choice(MACHINE_MODES), reason: optional(REASON), isForced: optional(constant(true)) }),
+    codec: struct({
+      zone: ZONE,
+      mode: choice(MACHINE_MODES),
+      reason: optional(REASON),
+      isForced: optional(constant(true)),
+    }),
     grows: "nothing",
     apply: setZoneMode,
   },

@@ -16,7 +16,11 @@ export function setZoneMode({ zone, mode, reason, isForced }: Omit<ZoneModeComma
   const { zones } = context.state.machines;
   const machines = zones.machinesOf(zone).sort((a, b) => compareText(a.name, b.name));
   if (machines.length === 0)
-    throw new Rejection("DISTER_ERR_MACHINE_NOT_FOUND", { name: zone }, { message: `no machine is in the zone ${zone}` });
+    throw new Rejection(
+      "DISTER_ERR_MACHINE_NOT_FOUND",
+      { name: zone },
+      { message: `no machine is in the zone ${zone}` },
+    );
   if (mode !== "active" && !isForced) assertInstancesLeft(context, zone);
   const old = zones.drainOf(zone);
   const ofZone = mode === "active" ? undefined : { reason: reason ?? old?.reason ?? "" };
@@ -35,7 +39,9 @@ function assertInstancesLeft({ state: { services } }: Context, zone: string): vo
   if (names.length === 0) return;
   const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
   const fact = `the drain of the zone ${zone} would leave no instance in use of ${names.slice(0, NAMES_MAX).join(", ")}${more}`;
-  throw conflict("instancesLeft", `${fact}. Start instances in another zone, or force the drain`, { count: names.length });
+  throw conflict("instancesLeft", `${fact}. Start instances in another zone, or force the drain`, {
+    count: names.length,
+  });
 }
 
 /** Whether the callers of the drained instances of a service can get another instance that is as good. */

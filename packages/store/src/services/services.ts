@@ -1,6 +1,15 @@
 import { compareText } from "@dister/model/collections";
 import { nodeNameOf } from "@dister/model/consul-catalog";
-import { deadlineOf, instanceKey, isHealthy, isInDoubt, machineKeyOf, machineKeys, ownZoneOf, ServiceState } from "@dister/model/services";
+import {
+  deadlineOf,
+  instanceKey,
+  isHealthy,
+  isInDoubt,
+  machineKeyOf,
+  machineKeys,
+  ownZoneOf,
+  ServiceState,
+} from "@dister/model/services";
 import { type LeaseId, LIMITS, type ServiceInstance } from "@dister/types";
 import { CHECK_TIMING, type InstanceName, type ServiceRecord, type Writers } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";

@@ -38,7 +38,8 @@ export async function storeAgentMeta(
   if (!takesAgentMeta(parts)) return { is: "tooEarly" };
   const meta = isComplete || !machine.hasAgentMeta ? values : { ...machine.meta, ...values };
   const aliases = member && (await resolvedMachine(member, machine, parts.network)).aliases;
-  const isSame = isDeepStrictEqual({ ...meta }, machine.meta) && isDeepStrictEqual(aliases ?? machine.aliases, machine.aliases);
+  const isSame =
+    isDeepStrictEqual({ ...meta }, machine.meta) && isDeepStrictEqual(aliases ?? machine.aliases, machine.aliases);
   if (machine.hasAgentMeta && isSame) return { is: "stored" };
   try {
     await parts.writes.write({ type: "machineMeta", name: machine.name, meta, aliases }, writer);

@@ -81,7 +81,9 @@ function matches(machine: KnownMachine, query: OperationInput<"machine.list">["q
   return (
     (name === undefined || isSameName(machine.name, name)) &&
     (contains === undefined || containsText([machine.name, machine.address], contains)) &&
-    (["role", "state", "mode", "zone"] as const).every((field) => query[field] === undefined || query[field] === machine[field])
+    (["role", "state", "mode", "zone"] as const).every(
+      (field) => query[field] === undefined || query[field] === machine[field],
+    )
   );
 }
 

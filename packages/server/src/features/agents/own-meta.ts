@@ -45,7 +45,10 @@ export class OwnMeta {
   }
 
   get problems(): Finding[] {
-    const titles = Array.from(this.#fileErrors, ([file, reason]) => `The metadata in ${file} is not in effect (${reason})`);
+    const titles = Array.from(
+      this.#fileErrors,
+      ([file, reason]) => `The metadata in ${file} is not in effect (${reason})`,
+    );
     if (this.#excess > 0) titles.push(`The metadata of the machine has more than ${LIMITS.instanceMetaMax} names`);
     if (this.#outcome?.is === "refused")
       titles.push(`The servers refuse the metadata of the machine (${this.#outcome.reason})`);

@@ -45,7 +45,8 @@ export function zoneHandlers(parts: MachineParts): Handlers<"zone"> {
 
 async function talliesOf({ state, members }: MachineParts, call: Call): Promise<Map<string, Tally>> {
   const tallies = new Map<string, Tally>();
-  const of = (zone = NO_ZONE): Tally => tallies.getOrInsertComputed(zone, () => ({ machines: 0, voters: 0, services: [] }));
+  const of = (zone = NO_ZONE): Tally =>
+    tallies.getOrInsertComputed(zone, () => ({ machines: 0, voters: 0, services: [] }));
   for (const machine of state.machines()) of(zoneOfMachine(machine)).machines++;
   for (const { name, voter } of members()) {
     const machine = state.machine(name);

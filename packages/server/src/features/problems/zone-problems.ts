@@ -2,7 +2,8 @@ import { zoneOfMachine } from "@dister/model/services";
 import type { Member } from "@dister/types";
 import type { Finding, PublicMachine } from "@dister/types/internal";
 
-const SPREAD_ADVICE = "Run three or five servers in at least three zones, so that each zone has fewer than half of them.";
+const SPREAD_ADVICE =
+  "Run three or five servers in at least three zones, so that each zone has fewer than half of them.";
 const TWO_ZONES_ADVICE =
   "Two zones cannot avoid that. Run a server at a third site, or keep the majority in the zone that matters more. Without that zone, the other one still answers, but writes need `dister recover`.";
 

@@ -2,6 +2,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "@dister/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freeBase } from "./free-base.ts";
 import { Site } from "./machines.ts";
@@ -69,12 +70,17 @@ test("Consul's API shows the metadata, filters by it, and sorts by machine and z
 
 test("the drain of a zone refuses to take the last instance of a service, and resume ends it", async () => {
   expect((await admin("node", "drain", "--zone", "b")).err).toContain("no instance in use of web");
-  const added = await admin("service", "add", "web", `${one.address}:81`, "--no-check");
+  const added = await admin("service", "add", "web", `${one.address}:81`, "--check", "none");
   expect(added.code, added.err).toBe(0);
   await shown(["status"], /^web +1\/1 +1\/1$/m);
   expect(await nodesAt("catalog/service/web?near=_agent")).toEqual(["web1", expect.any(String)]);
+  await using caller = connect({ urls: web1.url, caFile: web1.env.DISTER_CA_FILE, token: one.read("root.token") });
+  const balancer = await caller.balancer("web");
+  const chosenZones = async () => new Set(await Promise.all([1, 2, 3, 4].map(() => balancer.use(async ({ zone }) => zone))));
+  await expect.poll(chosenZones).toEqual(new Set(["a", "b"]));
   const drained = await admin("node", "drain", "--zone", "b", "--reason", "new switch", "--min-wait", "0s");
   expect(drained.out, drained.err).toMatch(/^the zone b is draining \(acknowledged by (\d+) of \1 /);
+  expect(await chosenZones()).toEqual(new Set(["a"]));
   await shown(["status"], /^b +draining \(new switch\) +2 .*^web +1\/1 +0\/1$/ms);
   expect((await admin("node", "resume", "web1")).out).toContain("web1 stays drained with its zone");
   expect((await admin("node", "resume", "--zone", "b")).out).toContain("the zone b is back in service");

@@ -33,7 +33,7 @@ const withKey = (path: string, body?: unknown) => sample(path, body, () => api("
 const withService = (path: string, body?: unknown) => sample(path, body, () => register("doomed"));
 
 const addZone = () =>
-  cluster.leader!.write({ type: "machineSet", name: "far", address: "far.invalid", meta: { zone: "east" } });
+  cluster.leader!.node.write({ type: "machineSet", name: "far", address: "far.invalid", meta: { zone: "east" } });
 
 /** Returns a lock with a holder, and with a waiter that gets the lock after the first request. */
 async function contendedLock(name: string) {

@@ -49,7 +49,7 @@ function addDrain(node: Command, session: Session, applications: Applications): 
     .option("--force", "Drain the zone even if that leaves a service without instances")
     .addHelpText("after", examples("dister node drain web1 --reason 'new kernel'", "dister node drain --zone east"))
     .action((machine: string | undefined, flags: DrainFlags, command: Command) => {
-      const { wait: waitMs, minWait: minWaitMs, zone, reason, yes, force } = flags;
+      const { wait: waitMs, minWait: minWaitMs, zone, reason, yes, force = false } = flags;
       const name = targetOf(machine, zone, command);
       if (force && zone === undefined) command.error("--force needs --zone. For a machine, use --yes");
       return session.write(async ({ client, write }) => {

@@ -1,4 +1,4 @@
-import { listed } from "@dister/model/services";
+import { listed, zoneOfMachine } from "@dister/model/services";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft/internal";
 import { decodeCommand } from "@dister/store";
 import { isPurge } from "@dister/store/internal";
@@ -233,6 +233,14 @@ export class MemberNode {
     return this.#api.writes.write(command);
   }
 
+  /** Raises the state version. Only a command can change instances, so an empty one gives them the zones that machines already have. */
+  async #finishUpgrade(): Promise<number> {
+    const version = await this.#member.services.membership.raiseStateVersion();
+    if (this.components.state.machines().some(zoneOfMachine))
+      await this.#api.writes.write({ type: "serviceStatus", changes: [] });
+    return version;
+  }
+
   #peerHandlers(): Omit<PeerHandlers, keyof MemberApi["peerHandlers"]> {
     const { self, state, clock } = this.components;
     const member = this.#member;
@@ -251,7 +259,7 @@ export class MemberNode {
       "cluster.leader": () => leaderView(member.services.raft.status(), clock),
       "cluster.problems": () => this.#problems.collect(),
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
-      "cluster.upgrade": () => member.services.membership.raiseStateVersion(),
+      "cluster.upgrade": () => this.#finishUpgrade(),
       "cluster.others": (nodes) => this.#otherClusters.takeShared(nodes),
       "members.add": (info) => member.services.membership.add(info),
       // A removed node answers, too, because it may have the newest membership that the caller can reach.

@@ -45,7 +45,7 @@ const TAGS = [
   {
     name: "cluster",
     description: "Machines, members, and the node",
-    subjects: ["machine", "member", "cluster", "node"],
+    subjects: ["machine", "zone", "member", "cluster", "node"],
   },
 ];
 

@@ -1,0 +1,62 @@
+// Zones across an upgrade, and the problem about the zones of voters.
+
+import { until } from "@dister/testing/internal";
+import { afterEach, expect, it } from "vitest";
+import { zoneProblems } from "../src/features/problems/zone-problems.ts";
+import { MemoryCluster, ready, request } from "./memory-cluster.ts";
+
+let cluster: MemoryCluster | undefined;
+afterEach(async () => {
+  await cluster?.close();
+  cluster = undefined;
+});
+
+/** Returns a server of this release, whose cluster still has state version 5. */
+async function beforeFinish() {
+  cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
+  const old = await cluster.start(1, { minNode: 1, stateVersion: 5 });
+  await ready(old);
+  await old.stop();
+  const server = await cluster.start(1, { minNode: 1 });
+  await ready(server);
+  await request(server, "PUT", "/api/v1/services/web/instances/a", { host: "127.0.0.9", port: 80, checks: [] });
+  return { server, finish: () => request(server, "POST", "/api/v1/cluster/upgrade") };
+}
+
+it("the metadata of a client node reaches its machine and its instances after the upgrade", async () => {
+  const { server, finish } = await beforeFinish();
+  await ready(await cluster!.startClient(9, { peers: [1], agent: { meta: { zone: "east" } } }));
+  await until(() => server.state.machine("client9") !== undefined);
+  expect(server.state.machine("client9")!.meta).toEqual({});
+  await finish();
+  await until(() => server.state.service("web")!.instances[0]!.machineZone === "east");
+  expect((await request(server, "GET", "/api/v1/zones")).body).toMatchObject({
+    items: [
+      { name: "", machines: 1, voters: 1 },
+      { name: "east", machines: 1, services: [{ name: "web", instances: 1, inUse: 1 }] },
+    ],
+  });
+});
+
+it("the upgrade gives the instances of an external node the zone that this node has had before", async () => {
+  const { server, finish } = await beforeFinish();
+  await server.node.write({ type: "machineSet", name: "far", address: "far.invalid", meta: { zone: "west" } });
+  const instances = [{ id: "a", host: "far.invalid", port: 80, weight: 1, checks: [], machine: "far" }];
+  await server.node.write({ type: "instanceSet", services: [{ name: "db", instances }] });
+  expect(server.state.service("db")!.instances[0]).not.toHaveProperty("machineZone");
+  await finish();
+  expect(server.state.service("db")!.instances).toMatchObject([{ machineZone: "west" }]);
+});
+
+it.each([
+  ["aaa", "", []],
+  ["abc", "", []],
+  ["aabbc", "", []],
+  ["aab", "", ["twoZones"]],
+  ["aab", "c", ["zoneVoters"]],
+  ["aabc", "", ["zoneVoters"]],
+])("voters in the zones %s and client nodes in '%s' have the problems %j", (ofVoters, ofClients, types) => {
+  const machines = [...ofVoters, ...ofClients].map((zone, at) => ({ name: `m${at}`, meta: { zone }, agent: `A${at}` }));
+  const members = machines.slice(0, ofVoters.length).map(({ name }) => ({ name, voter: true }));
+  expect(zoneProblems({ members, machines }).map(({ type }) => type)).toEqual(types);
+});

@@ -70,7 +70,7 @@ test("Consul's API shows the metadata, filters by it, and sorts by machine and z
 
 test("the drain of a zone refuses to take the last instance of a service, and resume ends it", async () => {
   expect((await admin("node", "drain", "--zone", "b")).err).toContain("no instance in use of web");
-  const added = await admin("service", "add", "web", `${one.address}:81`, "--check", "none");
+  const added = await admin("service", "add", "web", "127.0.0.77:81", "--check", "none", "--meta", "zone=a");
   expect(added.code, added.err).toBe(0);
   await shown(["status"], /^web +1\/1 +1\/1$/m);
   expect(await nodesAt("catalog/service/web?near=_agent")).toEqual(["web1", expect.any(String)]);

@@ -37,6 +37,7 @@ await asRoot("POST", "/api/v1/batch/set-keys", { "app/color": "red" });
 await asRoot("POST", "/api/v1/batch/set-keys", { "app/color": "blue" });
 await asRoot("POST", "/api/v1/batch/set-services?replace=true", [web]);
 await asRoot("POST", "/api/v1/services/web/instances/a/report", {});
+await member.node.write({ type: "machineSet", name: "far", address: "far.invalid", meta: { zone: "east" } });
 await asRoot("POST", "/api/v1/locks/held", { lease });
 await until(() => (member.state.service("web")?.instances[0]?.health ?? "unknown") !== "unknown");
 
@@ -141,7 +142,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
   "machine.list": {},
   "zone.list": {},
-  "zone.setMode": { query: { name: "east" }, body: { mode: "active" }, code: "DISTER_ERR_MACHINE_NOT_FOUND" },
+  "zone.setMode": { query: { name: "east" }, body: { mode: "active" }, waiting: { query: { name: "east", waitMs: "60000" } } },
   "machine.leave": { body: {}, code: "DISTER_ERR_DENIED" },
   "machine.setMode": {
     query: { name: "node1" },

@@ -19,7 +19,6 @@ async function beforeFinish() {
   await old.stop();
   const server = await cluster.start(1, { minNode: 1 });
   await ready(server);
-  await request(server, "PUT", "/api/v1/services/web/instances/a", { host: "127.0.0.9", port: 80, checks: [] });
   return { server, finish: () => request(server, "POST", "/api/v1/cluster/upgrade") };
 }
 
@@ -27,9 +26,13 @@ it("the metadata of a client node reaches its machine and its instances after th
   const { server, finish } = await beforeFinish();
   await ready(await cluster!.startClient(9, { peers: [1], agent: { meta: { zone: "east" } } }));
   await until(() => server.state.machine("client9") !== undefined);
-  expect(server.state.machine("client9")!.meta).toEqual({});
-  await finish();
-  await until(() => server.state.service("web")!.instances[0]!.machineZone === "east");
+  const { agent, meta } = server.state.machine("client9")!;
+  expect(meta).toEqual({});
+  const instances = [{ id: "a", host: "127.0.0.9", port: 80, weight: 1, checks: [], agent: agent! }];
+  await server.node.write({ type: "instanceSet", services: [{ name: "web", instances }] });
+  expect((await finish()).status).toBe(200);
+  await expect.poll(() => server.state.machine("client9"), { timeout: 15_000 }).toMatchObject({ meta: { zone: "east" } });
+  expect(server.state.service("web")!.instances).toMatchObject([{ machineZone: "east" }]);
   expect((await request(server, "GET", "/api/v1/zones")).body).toMatchObject({
     items: [
       { name: "", machines: 1, voters: 1 },

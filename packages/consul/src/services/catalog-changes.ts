@@ -8,7 +8,7 @@ import {
   SERVERS_SERVICE,
 } from "@dister/model/consul-catalog";
 import { isAdvertised } from "@dister/model/services";
-import { type ChangeEvent, type Member, ROLE, type Service, type ServiceInstance } from "@dister/types";
+import { type ChangeEvent, logIdIndex, type Member, ROLE, type Service, type ServiceInstance } from "@dister/types";
 import type { BackendState, InstanceChange, ServiceChange } from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
@@ -96,12 +96,13 @@ export class CatalogChanges implements TopicSource {
     }
   }
 
-  #serviceChanged(change: ServiceChange, topics: Topics): void {
-    const { name, service, previous, instances } = change;
+  #serviceChanged(change: ChangeEvent & { type: "service" }, topics: Topics): void {
+    const { name, service, previous, instances, logId } = change;
     if (service === null || previous === null) this.#createOrDelete(name, topics);
     const comparison: Comparison = {
       service: recordOf(change),
-      isRedefined: service?.definedIndex !== previous?.definedIndex,
+      // One entry can redefine a service twice, and the second time leaves its `definedIndex` as it is.
+      isRedefined: service?.definedIndex !== previous?.definedIndex || service?.definedIndex === logIdIndex(logId),
       isTooLarge: instances.length > COMPARED_INSTANCES_MAX,
     };
     for (const one of instances) addInstanceChange(one, comparison, topics);

@@ -37,7 +37,9 @@ export async function storeAgentMeta(
   if (!machine.hasAgentMeta && Object.keys(values).length === 0) return { is: "stored" };
   if (!takesAgentMeta(parts)) return { is: "tooEarly" };
   const meta = isComplete || !machine.hasAgentMeta ? values : { ...machine.meta, ...values };
-  const aliases = member && (await resolvedMachine(member, machine, parts.network)).aliases;
+  const resolved = member && (await resolvedMachine(member, machine, parts.network));
+  // After a move, the agent can know the new address before the membership does.
+  const aliases = resolved && [...new Set([...resolved.aliases, machine.address])];
   const isSame =
     isDeepStrictEqual({ ...meta }, machine.meta) && isDeepStrictEqual(aliases ?? machine.aliases, machine.aliases);
   if (machine.hasAgentMeta && isSame) return { is: "stored" };

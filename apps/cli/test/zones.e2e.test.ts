@@ -76,7 +76,8 @@ test("the drain of a zone refuses to take the last instance of a service, and re
   expect(await nodesAt("catalog/service/web?near=_agent")).toEqual(["web1", expect.any(String)]);
   await using caller = connect({ urls: web1.url, caFile: web1.env.DISTER_CA_FILE, token: one.read("root.token") });
   const balancer = await caller.balancer("web");
-  const chosenZones = async () => new Set(await Promise.all([1, 2, 3, 4].map(() => balancer.use(async ({ zone }) => zone))));
+  const chosenZones = async () =>
+    new Set(await Promise.all([1, 2, 3, 4].map(() => balancer.use(async ({ zone }) => zone))));
   await expect.poll(chosenZones).toEqual(new Set(["a", "b"]));
   const drained = await admin("node", "drain", "--zone", "b", "--reason", "new switch", "--min-wait", "0s");
   expect(drained.out, drained.err).toMatch(/^the zone b is draining \(acknowledged by (\d+) of \1 /);

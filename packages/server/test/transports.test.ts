@@ -142,7 +142,11 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
   "machine.list": {},
   "zone.list": {},
-  "zone.setMode": { query: { name: "east" }, body: { mode: "active" }, waiting: { query: { name: "east", waitMs: "60000" } } },
+  "zone.setMode": {
+    query: { name: "east" },
+    body: { mode: "active" },
+    waiting: { query: { name: "east", waitMs: "60000" } },
+  },
   "machine.leave": { body: {}, code: "DISTER_ERR_DENIED" },
   "machine.setMode": {
     query: { name: "node1" },

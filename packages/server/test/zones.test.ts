@@ -31,7 +31,9 @@ it("the metadata of a client node reaches its machine and its instances after th
   const instances = [{ id: "a", host: "127.0.0.9", port: 80, weight: 1, checks: [], agent: agent! }];
   await server.node.write({ type: "instanceSet", services: [{ name: "web", instances }] });
   expect((await finish()).status).toBe(200);
-  await expect.poll(() => server.state.machine("client9"), { timeout: 15_000 }).toMatchObject({ meta: { zone: "east" } });
+  await expect
+    .poll(() => server.state.machine("client9"), { timeout: 15_000 })
+    .toMatchObject({ meta: { zone: "east" } });
   expect(server.state.service("web")!.instances).toMatchObject([{ machineZone: "east" }]);
   expect((await request(server, "GET", "/api/v1/zones")).body).toMatchObject({
     items: [

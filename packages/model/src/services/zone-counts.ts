@@ -29,11 +29,12 @@ export function countByZone(
 
 /** Counts the listed instances of a stored service by zone. Only a service that has changed is counted again. */
 export function zoneCountsOf(service: Service): ReadonlyMap<string, ZoneCount> {
-  return COUNTS.getOrInsertComputed(service, ({ instances }) =>
-    countByZone(
-      instances.filter(({ expired }) => !expired).map((one) => ({ zone: zoneOf(one), inUse: isHealthy(one) })),
-    ),
-  );
+  const known = COUNTS.get(service);
+  if (known !== undefined) return known;
+  const listed = service.instances.filter(({ expired }) => !expired);
+  const counts = countByZone(listed.map((one) => ({ zone: zoneOf(one), inUse: isHealthy(one) })));
+  COUNTS.set(service, counts);
+  return counts;
 }
 
 export function hasZones(counts: ReadonlyMap<string, unknown>): boolean {

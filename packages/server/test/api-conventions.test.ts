@@ -166,7 +166,7 @@ describe("lists", () => {
       const token = await secured.tokenWith(["kv:write"], { name });
       await call("kv.set", { key: name }, "7", token);
       await call("lock.acquire", { name }, { ttlMs: 600_000 });
-      await call("instance.set", { name, id: "a" }, INSTANCE);
+      await call("instance.set", { name, id: "a" }, { ...INSTANCE, meta: { zone: name } });
       await call("role.set", { name }, { rules: [] });
     }
   });

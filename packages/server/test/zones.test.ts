@@ -61,7 +61,9 @@ it.each([
   ["aab", "c", ["zoneVoters"]],
   ["aabc", "", ["zoneVoters"]],
 ])("voters in the zones %s and client nodes in '%s' have the problems %j", (ofVoters, ofClients, types) => {
-  const machines = (ofVoters + ofClients).split("").map((zone, at) => ({ name: `m${at}`, meta: { zone }, agent: `A${at}` }));
+  const machines = (ofVoters + ofClients)
+    .split("")
+    .map((zone, at) => ({ name: `m${at}`, meta: { zone }, agent: `A${at}` }));
   const members = machines.slice(0, ofVoters.length).map(({ name }) => ({ name, voter: true }));
   expect(zoneProblems({ members, machines }).map(({ type }) => type)).toEqual(types);
 });

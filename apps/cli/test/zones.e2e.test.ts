@@ -95,3 +95,11 @@ test("a new zone in a file or from a repeated join takes effect without a new re
   expect(await two.setUp("join", "", "--meta", "zone=c")).toMatchObject({ code: 0 });
   await shown(["status"], /^Instances in use +a +c$/m);
 });
+
+test("a node with PreferZone whose files name no zone does not start, and says why", async () => {
+  await web1.stop("SIGTERM");
+  writeFileSync(join(directory, "web.json"), JSON.stringify({ service: { name: "web", port: 80 } }));
+  web1.configure({ PreferZone: true });
+  expect((await web1.start()).code).not.toBe(0);
+  expect(web1.read("disterd.log")).toContain("PreferZone is set, but this machine has no zone");
+});

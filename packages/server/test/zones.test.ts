@@ -35,6 +35,8 @@ it("the metadata of a client node reaches its machine and its instances after th
     .poll(() => server.state.machine("client9"), { timeout: 15_000 })
     .toMatchObject({ meta: { zone: "east" } });
   expect(server.state.service("web")!.instances).toMatchObject([{ machineZone: "east" }]);
+  const metrics = (await request<string>(server, "GET", "/metrics")).body;
+  expect(metrics).toContain('dister_zone_instances{service="web",zone="east",in_use="true"} 1');
   expect((await request(server, "GET", "/api/v1/zones")).body).toMatchObject({
     items: [
       { name: "", machines: 1, voters: 1 },

@@ -8,27 +8,45 @@ const UNSHARE = ["unshare", "--map-root-user", "--net"];
 const NETWORK = "ip link set lo up; ip address add 192.0.2.1/24 dev lo";
 const canRun = spawnSync(UNSHARE[0]!, [...UNSHARE.slice(1), "sh", "-ec", NETWORK]).status === 0;
 
-test.runIf(canRun)("without a majority, a server and a client node leave out a dead instance", async () => {
-  const directory = new TestDirectory();
-  onTestFinished(() => directory.remove());
-  const scenario = [process.execPath, join(import.meta.dirname, "outage-scenario.ts")];
-  const child = directory.run([...UNSHARE, "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...scenario], {});
-  const { code, stdout, stderr } = await child.ended;
-  expect(code, stderr).toBe(0);
+test.runIf(canRun)(
+  "without a majority, a server, a client node, and their libraries leave out a dead instance",
+  async () => {
+    const directory = new TestDirectory();
+    onTestFinished(() => directory.remove());
+    const scenario = [process.execPath, join(import.meta.dirname, "outage-scenario.ts")];
+    const child = directory.run([...UNSHARE, "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...scenario], {});
+    const { code, stdout, stderr } = await child.ended;
+    expect(code, stderr).toBe(0);
 
-  const both = ["192.0.2.1", "192.0.2.2"];
-  const usual = { dns: both, balance: both, isStale: false, metric: "dister_corrected_instances 0", acceptedCount: 0 };
-  const corrected = {
-    dns: ["192.0.2.1"],
-    balance: ["192.0.2.1"],
-    isStale: true,
-    corrections: { count: 1, instances: [{ service: "web", id: "192.0.2.2", reason: "portClosed" }] },
-    metric: "dister_corrected_instances 1",
-    acceptedCount: 0,
-  };
-  const findings = stdout
-    .trim()
-    .split("\n")
-    .map((line): unknown => JSON.parse(line));
-  expect(findings).toEqual([usual, usual, corrected, corrected, usual, usual]);
-});
+    const both = ["192.0.2.1", "192.0.2.2"];
+    const usual = {
+      library: both,
+      dns: both,
+      balance: both,
+      isStale: false,
+      metric: "dister_corrected_instances 0",
+      acceptedCount: 0,
+    };
+    const corrected = {
+      library: ["192.0.2.1"],
+      dns: ["192.0.2.1"],
+      balance: ["192.0.2.1"],
+      isStale: true,
+      corrections: { count: 1, instances: [{ service: "web", id: "192.0.2.2", reason: "portClosed" }] },
+      metric: "dister_corrected_instances 1",
+      acceptedCount: 0,
+    };
+    const refusal = expect.stringMatching(/only to its own token.*"corrected answers"/);
+    const withoutServers = {
+      library: ["192.0.2.1"],
+      corrections: corrected.corrections,
+      callers: [],
+      refusals: [refusal, refusal],
+    };
+    const findings = stdout
+      .trim()
+      .split("\n")
+      .map((line): unknown => JSON.parse(line));
+    expect(findings).toEqual([usual, usual, corrected, corrected, usual, usual, withoutServers]);
+  },
+);

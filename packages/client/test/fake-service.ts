@@ -24,6 +24,9 @@ export class FakeService {
   /** The zone that the node prefers, and how often it was asked for that. */
   preferredZone: string | undefined;
   zoneCount = 0;
+  /** The node's corrections, and how often it was asked for them. A node of 0.6.0 has none. */
+  corrections: { id: string; definedIndex: number; health: string }[] | undefined = [];
+  correctionsCount = 0;
   #logId = 1;
   /** The history begins after this log id. */
   #oldest = 1;
@@ -103,6 +106,11 @@ export class FakeService {
     const waits = Number(searchParams.get("waitMs")) > 0 && (!isWatch || from === this.#logId);
     if (waits) await this.#wait(init!.signal!, isWatch);
     while (this.failure === "silent" && isWatch) await this.#wait(init!.signal!, true);
+    if (pathname.endsWith("/corrections")) {
+      this.correctionsCount++;
+      if (this.corrections !== undefined) return Response.json({ items: this.corrections }, { headers: NODE_HEADERS });
+      return Response.json({ status: 404, code: "DISTER_ERR_ROUTE", detail: "no such route" }, { status: 404 });
+    }
     if (typeof this.failure === "object") {
       const { status, code } = this.failure;
       return Response.json({ status, code, detail: `error ${code}` }, { status });

@@ -97,7 +97,9 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
   const http = (url: string) => ({ checks: [{ type: "http", url }] });
   const script = { checks: [{ type: "custom", script: "/bin/true" }] };
   const reads = [
-    ...["", "/checks", "/balance", "/balance/many", "/balance/explain"].map((below) => `services/${x}${below}`),
+    ...["", "/checks", "/balance", "/balance/many", "/balance/explain", "/balance/corrections"].map(
+      (below) => `services/${x}${below}`,
+    ),
     ...["prometheus/targets?name", "watch?service"].map((path) => `${path}=${x}`),
   ];
   const instancePath = `/api/v1/services/${x}/instances/${y}`;

@@ -71,6 +71,7 @@ const READS: Record<
   "service.get": local({ name: "web" }),
   "service.list": local({ limit: 1 }),
   "check.list": fails({ name: "web" }),
+  "balance.corrections": { query: { name: "web" }, is: "marked" },
   "balance.explain": { query: { name: "web" }, is: "marked" },
   "balance.pickMany": { query: { name: "web", count: 2 }, is: "marked" },
   "balance.pick": { query: { name: "web" }, is: "marked" },

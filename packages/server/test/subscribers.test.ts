@@ -67,7 +67,9 @@ describe.each(CASES)("over $transport", ({ transport: name, open }) => {
     await acknowledge(`logId=${logId}&busy=a`);
     expect((await setMode(name, "draining", 300)).propagation.pending).toEqual(expect.arrayContaining(pending));
     void acknowledge(`logId=${logId}&waitMs=60000`);
-    expect((await setMode(name, "draining", 30_000)).propagation).toEqual({ acknowledged: 4, pending: [] });
+    // A client node keeps the service in its cache for an outage, and so acknowledges too.
+    const acknowledged = name.endsWith("client-node") ? 5 : 4;
+    expect((await setMode(name, "draining", 30_000)).propagation).toEqual({ acknowledged, pending: [] });
     close();
   });
 

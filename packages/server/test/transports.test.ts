@@ -121,6 +121,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   },
   "check.list": { query: { name: "web" } },
   "check.report": { query: { name: "web", id: "a" } },
+  "balance.corrections": { query: { name: "web" } },
   "balance.explain": { query: { name: "web" } },
   "balance.pickMany": { query: { name: "web", count: 2 } },
   "balance.pick": { query: { name: "web", policy: "hash", key: "user" } },

@@ -4,6 +4,7 @@ import { type WaitFlags, withWait } from "../service/commands.ts";
 import { noteAcknowledgments } from "../service/instances.ts";
 import type { Applications, InstancePlace } from "../session/applications.ts";
 import { readNonEmpty } from "../session/arguments.ts";
+import { clientOfUnreadyNode } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { finishUpgrade, showStatus, transferLeadership } from "./cluster.ts";
@@ -121,7 +122,12 @@ export function addCluster(program: Command, session: Session, applications: App
       "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 for a warning or a critical problem",
     )
     .addHelpText("after", examples("dister status --json"))
-    .action(() => session.read(({ client }) => showStatus(client, applications)));
+    .action(() =>
+      session.read(async (connection) => {
+        await using asNode = await clientOfUnreadyNode(connection, session.io.env);
+        return await showStatus(asNode ?? connection.client, applications);
+      }),
+    );
   program
     .command("leader")
     .description("Manage the leadership")

@@ -42,6 +42,8 @@ export interface Connection {
 export const LOCAL_URL = `http://127.0.0.1:${DEFAULT_PORTS.api}`;
 /** Where `dister init` and `dister join` save the token of root on a server. */
 const ROOT_TOKEN_PATHS = ["/etc/dister/root.token", "/etc/dister/server.token"];
+/** Where `dister join` saves the token of the node. It is the only token on a client node's machine. */
+const NODE_TOKEN_PATH = "/etc/dister/node.token";
 
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
 const ROUNDS = 4;
@@ -129,10 +131,29 @@ export function ownToken(env: Io["env"], urls: readonly string[]): string {
  * The token is used only if this user can read it, and only for the installed node, which the client verifies by its key.
  */
 function withRootToken(env: Io["env"], urls: readonly string[]): Io["env"] {
-  const isSet = Object.entries(env).some(([name, value]) => TOKEN_VARIABLE.test(name) && value !== undefined);
-  if (isSet || urls.join() !== LOCAL_URL || !existsSync(localNodeKeyPath(DEFAULT_PORTS.api))) return env;
-  const path = ROOT_TOKEN_PATHS.find(isReadable);
+  const path = mayUseInstalledToken(env, urls) ? ROOT_TOKEN_PATHS.find(isReadable) : undefined;
   return path === undefined ? env : { ...env, DISTER_TOKEN_FILE: path };
+}
+
+/**
+ * Returns a client with the token of the installed node, if that node is not ready, and root has no other token. A client node
+ * without a server shows its status only to that token.
+ */
+export async function clientOfUnreadyNode(
+  { client, urls, tunnel, timeoutMs }: Connection,
+  env: Io["env"],
+): Promise<Connection["client"] | undefined> {
+  if (tunnel !== undefined || !mayUseInstalledToken(env, urls)) return undefined;
+  if ([...ROOT_TOKEN_PATHS, NODE_TOKEN_PATH].find(isReadable) !== NODE_TOKEN_PATH) return undefined;
+  const health = await client.health().catch(() => undefined);
+  if (health?.ready !== false) return undefined;
+  const options = { env: { ...env, DISTER_TOKEN_FILE: NODE_TOKEN_PATH }, ...(timeoutMs && { timeout: timeoutMs }) };
+  return connect(options, urls).client;
+}
+
+function mayUseInstalledToken(env: Io["env"], urls: readonly string[]): boolean {
+  const isSet = Object.entries(env).some(([name, value]) => TOKEN_VARIABLE.test(name) && value !== undefined);
+  return !isSet && urls.join() === LOCAL_URL && existsSync(localNodeKeyPath(DEFAULT_PORTS.api));
 }
 
 function isReadable(path: string): boolean {

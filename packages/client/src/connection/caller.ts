@@ -67,6 +67,8 @@ export interface Schedule {
   readonly retries?: number;
   /** The call does not keep the process alive. */
   readonly isBackground?: boolean;
+  /** The outcome says nothing about the cluster, so it neither changes the connection state nor moves calls to another node. */
+  readonly isAside?: boolean;
   /** The command changes nothing, like a transaction that only reads, so its outcome is never reported as unknown. */
   readonly onlyReads?: boolean;
 }
@@ -93,6 +95,7 @@ export interface Stream {
 interface AttemptLimits {
   readonly limitMs: number;
   readonly isWaiting: boolean;
+  readonly isAside?: boolean;
   readonly signal: AbortSignal | undefined;
   readonly onPush?: Stream["onPush"];
 }
@@ -267,7 +270,7 @@ export class Caller {
 
   async #run(call: EncodedCall, schedule: Schedule, options: MetadataOptions): Promise<unknown> {
     const { settings, platform, tasks } = this.#parts;
-    const { waitMs, retries = settings.retries } = schedule;
+    const { waitMs, isAside = false, retries = settings.retries } = schedule;
     const { signal } = options;
     const isOnce = ROUTES[call.name].effect === "once";
     const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
@@ -284,7 +287,7 @@ export class Caller {
         const wait = Math.max(0, Math.ceil((waitMs ?? 0) - elapsedMs));
         const limitMs = Math.min(wait + shareMs, (waitMs ?? 0) + timeoutMs - elapsedMs);
         const sent = waitMs === undefined ? call : { ...call, query: { ...call.query, waitMs: wait } };
-        const outcome = await this.#attempt(sent, { limitMs, isWaiting: wait > 0, signal });
+        const outcome = await this.#attempt(sent, { limitMs, isWaiting: wait > 0, isAside, signal });
         if (!(outcome instanceof DisterError)) {
           options.onMetadata?.(replyMetadata(outcome));
           return checkedData(call, outcome);
@@ -338,7 +341,7 @@ export class Caller {
   /**
    * Makes one attempt, and resolves with its reply or its error. Rejects only if the signal aborts, or the token cannot be sent.
    */
-  #attempt(call: EncodedCall, { limitMs, isWaiting, signal, onPush }: AttemptLimits): Promise<Outcome> {
+  #attempt(call: EncodedCall, { limitMs, isWaiting, isAside, signal, onPush }: AttemptLimits): Promise<Outcome> {
     const { settings, platform } = this.#parts;
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -351,7 +354,7 @@ export class Caller {
       };
       const onOutcome = (outcome: Outcome): void => {
         end();
-        this.#observe(position, outcome instanceof DisterError ? outcome : undefined);
+        if (!isAside) this.#observe(position, outcome instanceof DisterError ? outcome : undefined);
         resolve(outcome);
       };
       const interrupt = (): void => {

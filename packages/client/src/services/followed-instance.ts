@@ -7,7 +7,7 @@ export interface FollowedInstance extends BalancedInstance {
   readonly shown: Instance;
 }
 
-export type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
+type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
 
 /**
  * Returns the instance that a watch event describes, or null if it was removed. An instance that was removed only because it

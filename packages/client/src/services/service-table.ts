@@ -9,7 +9,8 @@ import { closedError, isRetryable, whenAborted } from "../connection/tasks.ts";
 import { followState } from "../watches/watch-state.ts";
 import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
 import { Chooser } from "./chooser.ts";
-import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
+import { type FollowedInstance, followed } from "./followed-instance.ts";
+import { type Correction, corrected, NodeCorrections } from "./node-corrections.ts";
 import { NodeZone } from "./node-zone.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
@@ -59,7 +60,8 @@ interface TableOwner {
  * A client's local copy of a service's instances, with the open requests from this process to each instance.
  *
  * The table is *loading* until its watch delivers the first list of instances (`#logId` is undefined). From then on it keeps its
- * instances, also during an outage. It is *closed* for good after it has been unused for a while, or when the client closes.
+ * instances, also during an outage, in which it follows its node's corrections.
+ * It is *closed* for good after it has been unused for a while, or when the client closes.
  */
 export class ServiceTable {
   readonly name: string;
@@ -72,6 +74,9 @@ export class ServiceTable {
   readonly observers = new Set<() => void>();
   readonly #core: Core;
   readonly #acknowledgments: Acknowledgments;
+  readonly #corrections: NodeCorrections;
+  /** The instances that are corrected in `#instances`, as the watch has delivered them. */
+  readonly #uncorrected = new Map<string, FollowedInstance>();
   readonly #choosers = new Map<string, Chooser>();
   /** Requests in flight by the id of their instance. */
   readonly #requests = new Map<string, number>();
@@ -105,6 +110,8 @@ export class ServiceTable {
     this.#core = core;
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
     this.#acknowledgments = new Acknowledgments(core, name, this);
+    this.#corrections = new NodeCorrections(core, name, (corrections) => this.#correct(corrections));
+    const correcting = tasks.run((signal) => this.#corrections.run(signal));
     const following = tasks.run((signal) => this.#follow(signal));
     const acknowledging = tasks.run((signal) => this.#acknowledgments.run(signal));
     tasks.run(async (signal) => {
@@ -113,7 +120,7 @@ export class ServiceTable {
       this.#waited.abort();
       nodeZone.observers.delete(this.#notify);
       onDropped();
-      await Promise.all([following.stop(), acknowledging.stop()]);
+      await Promise.all([following.stop(), acknowledging.stop(), correcting.stop()]);
     });
   }
 
@@ -231,6 +238,7 @@ export class ServiceTable {
     const options = { signal, isRepeated, keepsLastResorts: true };
     const states = followState(this.#core, { service: this.name }, options, (event) => event);
     for await (const { entries, changes, logId } of states) {
+      this.#corrections.heardFromWatch();
       if (changes === undefined) this.#load([...entries.values()]);
       else this.#apply(changes);
       this.#logId = logId;
@@ -254,14 +262,30 @@ export class ServiceTable {
   #apply(events: readonly WatchEvent[]): void {
     for (const event of events) {
       if (event.type === "settings") this.#setSlowStart(event.settings?.slowStartMs ?? 0);
-      else if (event.type === "instance") this.#change(event);
+      else if (event.type === "instance") this.#change(event.id, followed(event));
     }
     this.#startRecoveries();
   }
 
-  #change(event: InstanceEvent): void {
-    const { id } = event;
-    const instance = followed(event);
+  #correct(corrections: readonly Correction[]): void {
+    if (corrections.length + this.#uncorrected.size === 0) return;
+    const byId = new Map(corrections.map((correction) => [correction.id, correction]));
+    let isChanged = false;
+    for (const id of new Set([...this.#uncorrected.keys(), ...byId.keys()])) {
+      const previous = this.#instances.get(id);
+      if (previous === undefined) continue;
+      const stored = this.#uncorrected.get(id) ?? previous;
+      const instance = corrected(stored, byId.get(id));
+      if (instance.health === previous.health) continue;
+      if (instance === stored) this.#uncorrected.delete(id);
+      else this.#uncorrected.set(id, stored);
+      this.#change(id, instance);
+      isChanged = true;
+    }
+    if (isChanged) this.#notify();
+  }
+
+  #change(id: string, instance: FollowedInstance | null): void {
     const previous = this.#instances.get(id) ?? null;
     if (instance === null) this.#instances.delete(id);
     else this.#instances.set(id, instance);
@@ -302,8 +326,9 @@ export class ServiceTable {
     }
   }
 
+  /** Ignores the corrections, because drains follow the state of the cluster. */
   #isInUse(id: string): boolean {
-    const instance = this.#instances.get(id);
+    const instance = this.#uncorrected.get(id) ?? this.#instances.get(id);
     return instance !== undefined && isHealthy(instance);
   }
 

@@ -64,6 +64,11 @@ export class Cache {
     return copies.sort((a, b) => b.modifyIndex - a.modifyIndex)[0];
   }
 
+  /** Whether a server has let a token read a service, as far as the cache shows. */
+  mayRead(secret: string | undefined, service: string): boolean {
+    return this.#subscriptions.get(secret)?.mayRead(service) === true;
+  }
+
   /** Returns the entry of a target for a read, and adds it if needed. Returns undefined if there is none, and none can be added now. */
   use(secret: string | undefined, target: Target): Entry | undefined {
     return this.find(secret, target) ?? (this.bytesMax > 0 && this.#canAdd ? this.#add(secret, target) : undefined);

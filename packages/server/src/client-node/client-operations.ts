@@ -15,7 +15,7 @@ interface ClientParts {
   readonly self: Pick<Self, "info">;
   readonly servers: Pick<Servers, "connected" | "isRemoved" | "unavailableReason" | "cluster">;
   readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
-  readonly cache: Pick<Cache, "keyCount" | "serviceCount" | "size" | "kept" | "bytes" | "bytesMax">;
+  readonly cache: Pick<Cache, "keyCount" | "serviceCount" | "size" | "kept" | "bytes" | "bytesMax" | "mayRead">;
   readonly accounts: Pick<Accounts, "report">;
   readonly corrections: Pick<Corrections, "report">;
   readonly host?: HostStats | undefined;
@@ -51,6 +51,19 @@ export class ClientOperations {
     const cache =
       heartbeat.ageMs === null ? "the cache is empty" : `the cache was last updated ${heartbeat.ageMs} ms ago`;
     return `not connected to a server that can answer: ${servers.unavailableReason}; ${cache}`;
+  }
+
+  /**
+   * Returns the status for the node's own token, while no server can check any rights. It names no other callers, and only the
+   * services that a server has let that token read.
+   */
+  ownStatus(secret: string | undefined): ClientStatus {
+    const { view } = this;
+    const corrections = view.corrections && {
+      count: view.corrections.count,
+      instances: view.corrections.instances.filter(({ service }) => this.#parts.cache.mayRead(secret, service)),
+    };
+    return { ...view, corrections, callers: [], members: [], quorum: null, memberEvents: [] };
   }
 
   /** The status of this client node, except for the facts about the members, which a server has to supply. */

@@ -1,4 +1,10 @@
-import { type Consistency, type OperationInput, type OperationName, ROUTES } from "@dister/types/internal";
+import {
+  type Consistency,
+  type OperationInput,
+  type OperationName,
+  type OperationReply,
+  ROUTES,
+} from "@dister/types/internal";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
@@ -9,6 +15,7 @@ import { Shared } from "../dispatch/shared.ts";
 import { nodeHandlers } from "../features/admin/node-handlers.ts";
 import { found, replyWithValue } from "../features/keys/handlers.ts";
 import { type BalanceParts, balanceHandlers } from "../features/services/balance-handlers.ts";
+import { noteFollowedService } from "../features/services/followed-service.ts";
 import { serviceReadHandlers } from "../features/services/read-handlers.ts";
 import { watchHandlers } from "../features/watches/handlers.ts";
 import type { Metrics } from "../metrics/metrics.ts";
@@ -18,6 +25,7 @@ import { ForwardedWatches } from "./forwarded-watches.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import { SharedReads } from "./shared-requests.ts";
+import { explainUncheckedToken } from "./unchecked-tokens.ts";
 
 /** How long the status waits for that of a server, in milliseconds. It is then returned without it. */
 const STATUS_HOLD_MS = 1_200;
@@ -33,6 +41,8 @@ interface ClientParts extends BalanceParts {
   readonly operations: ClientOperations;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
+  /** Whether this is the node's own token, while no server can check it. */
+  readonly isOwnWithoutServer: (secret: string | undefined) => boolean;
 }
 
 /** Returns the handlers of a client node. They answer questions about the node itself and cached reads, and forward the rest. */
@@ -73,6 +83,8 @@ export function clientHandlers(parts: ClientParts) {
       return parts.metrics.text();
     },
     "cluster.status": async (_input, call) => {
+      const { secret } = call.auth.caller;
+      if (parts.isOwnWithoutServer(secret)) return operations.ownStatus(secret);
       const { members, quorum, memberEvents, nodeProblems } = await clusterStatus(parts, call);
       return { ...operations.view, members, quorum, memberEvents, nodeProblems: operations.problemsWith(nodeProblems) };
     },
@@ -83,6 +95,12 @@ export function clientHandlers(parts: ClientParts) {
     "balance.pick": cached<"balance.pick">(services["balance.pick"]),
     "balance.pickMany": cached<"balance.pickMany">(services["balance.pickMany"]),
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
+    "balance.corrections": cached<"balance.corrections">(services["balance.corrections"]),
+    "subscriber.acknowledge": async ({ query }, call) => {
+      const reply = await forward(call);
+      void noteFollowedService(parts, query, call);
+      return reply as OperationReply<"subscriber.acknowledge">;
+    },
     ...watchHandlers((call, signal) => watches.of({ secret: call.auth.caller.secret, signal })),
   };
   return { handlers, forward };
@@ -101,7 +119,7 @@ async function assertMayObserve({ forwarder, heartbeat }: ClientParts, call: Cal
 async function clusterStatus({ forwarder, heartbeat }: ClientParts, call: Call) {
   const { secret } = call.auth.caller;
   if (secret !== undefined || heartbeat.hasTokens)
-    return replyData(await forwarder.read("cluster.status", {}, { secret }));
+    return replyData(await forwarder.read("cluster.status", {}, { secret }).catch(explainUncheckedToken));
   const reading = forwarder.read("cluster.status", {}, { secret, holdMs: STATUS_HOLD_MS });
   return reading.then(replyData).catch(() => ({ members: [], quorum: null, memberEvents: [], nodeProblems: [] }));
 }

@@ -9,7 +9,13 @@ import {
   type Timer,
 } from "@dister/types";
 import { classifyError } from "../gateway/retry.ts";
-import { type ItemName, type SubscriptionCall, type Target, targetsOf } from "../peers/subscription-messages.ts";
+import {
+  ALL_TARGET,
+  type ItemName,
+  type SubscriptionCall,
+  type Target,
+  targetsOf,
+} from "../peers/subscription-messages.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Servers } from "./servers.ts";
 import { StateCopy } from "./state-copy.ts";
@@ -95,6 +101,13 @@ export class Subscription {
 
   get(target: Target): Entry | undefined {
     return this.#entries.get(target);
+  }
+
+  /** Whether a server has let this token read a service. The targets of DNS need the right to read all services. */
+  mayRead(service: string): boolean {
+    const proves = (target: Target): boolean =>
+      target === `service ${service}` || target === ALL_TARGET || target.startsWith("named ");
+    return this.#entries.values().some(({ state, target }) => state === "loaded" && proves(target));
   }
 
   /** Adds a target that the set does not have. Call {@link refresh} afterward. */

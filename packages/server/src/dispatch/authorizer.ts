@@ -34,6 +34,8 @@ interface ClientAuthorizerParts {
   readonly hasTokens: () => boolean;
   /** Requests the name of a valid token from a server. */
   readonly nameOf: (secret: string) => Promise<string>;
+  /** Returns the name of a token that needs no server for that. */
+  readonly assumedName?: (secret: string) => string | undefined;
 }
 
 const NODE_LIMIT =
@@ -43,7 +45,7 @@ const NODE_LIMIT =
 const NAMES_MAX = 10_000;
 
 /** Returns the authorizer of a client node. It checks no rights, because the server that receives the forwarded request does so. */
-export function clientAuthorizer({ isUnencrypted, hasTokens, nameOf }: ClientAuthorizerParts): Authorizer {
+export function clientAuthorizer({ isUnencrypted, hasTokens, nameOf, assumedName }: ClientAuthorizerParts): Authorizer {
   const everything = new Policy(undefined, NO_ACCESS_CONTROL);
   const names = new Map<string, string>();
   const learn = async (secret: string): Promise<string> => {
@@ -57,7 +59,7 @@ export function clientAuthorizer({ isUnencrypted, hasTokens, nameOf }: ClientAut
     refresh: async () => undefined,
     accountOf(secret) {
       if (secret === undefined) return hasTokens() ? ANONYMOUS : undefined;
-      return names.get(secret) ?? learn(secret);
+      return names.get(secret) ?? assumedName?.(secret) ?? learn(secret);
     },
     authorize(secret) {
       if (secret === undefined || !isUnencrypted) return everything;

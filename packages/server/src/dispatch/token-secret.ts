@@ -36,3 +36,8 @@ export function tokenOf(secret: string, { tokens }: Access): Token | undefined {
   const isEqual = token !== undefined && timingSafeEqual(Buffer.from(hash("sha256", secret)), Buffer.from(token.hash));
   return isEqual ? token : undefined;
 }
+
+/** Compares two secrets in constant time. False if one is missing. */
+export function isSameSecret(one: string | undefined, other: string | undefined): boolean {
+  return !!one && !!other && timingSafeEqual(hash("sha256", one, "buffer"), hash("sha256", other, "buffer"));
+}

@@ -1,6 +1,6 @@
 import { rankByKey } from "@dister/balance";
 import { DisterError, LIMITS, type NodeId, type NodeInfo, type ObservedAddress, ROLE, type Timer } from "@dister/types";
-import { type AdapterRelay, ANONYMOUS, drawHexId, type Finding } from "@dister/types/internal";
+import { type AdapterRelay, ANONYMOUS, drawHexId, type Finding, nodeTokenName } from "@dister/types/internal";
 import { checkNoSurplus } from "@dister/types/internal/arguments";
 import { Cache } from "../client-node/cache.ts";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
@@ -16,6 +16,7 @@ import { withOwnAgent } from "../client-node/own-instances.ts";
 import { Relay } from "../client-node/relay.ts";
 import { ServerConnections } from "../client-node/server-connections.ts";
 import { Servers } from "../client-node/servers.ts";
+import { explainUncheckedToken, ownTokenWithoutServer } from "../client-node/unchecked-tokens.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { addressKey } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -143,10 +144,13 @@ export class ClientNode {
     });
     const { operations, metrics } = this;
     const { audit, insecure } = settings.api;
+    const isOwnWithoutServer = ownTokenWithoutServer(heartbeat, settings.agent?.token);
     const authorizer = clientAuthorizer({
       isUnencrypted: settings.isUnencrypted === true,
       hasTokens: () => heartbeat.hasTokens,
-      nameOf: async (secret) => replyData(await forwarder.read("token.self", {}, { secret })).name,
+      nameOf: async (secret) =>
+        replyData(await forwarder.read("token.self", {}, { secret }).catch(explainUncheckedToken)).name,
+      assumedName: (secret) => (isOwnWithoutServer(secret) ? nodeTokenName(self.info().name) : undefined),
     });
     const control = { authorizer, clock, audit, insecure };
     const write = agentWrite(() => this.#dispatcher, accounts, settings.agent?.token);
@@ -161,7 +165,7 @@ export class ClientNode {
     this.#corrections = corrections;
     const zones = new CallerZones(components, () => agent.preferredZone);
     const parts = { reads, corrections, forwarder, heartbeat, operations, metrics, self, network, zones, rng, clock };
-    const { handlers, forward } = clientHandlers(parts);
+    const { handlers, forward } = clientHandlers({ ...parts, isOwnWithoutServer });
     this.catalog = (secret) => {
       const sent = settings.isUnencrypted ? undefined : secret;
       const sources = { cache, reads, forwarded: new ForwardedCatalogs(forwarder), servers: () => this.usableServers };

@@ -32,6 +32,7 @@ import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
 import { ownerHandlers } from "../features/owners/handlers.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
+import { noteFollowedService } from "../features/services/followed-service.ts";
 import { serviceHandlers } from "../features/services/handlers.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
 import { Subscriptions } from "../features/subscriptions/subscriptions.ts";
@@ -104,10 +105,11 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const corrections = memberCorrections(components, { member, agents });
   const zones = new CallerZones(components, () => agents.own.preferredZone);
   const machineParts = { self: self.id, state, members, reads, writes, transport, network, propagation };
+  const onAcknowledge = noteFollowedService.bind(undefined, { reads: serviceReads, corrections });
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
-    ...subscriberHandlers({ subscribers, propagation, reads }),
+    ...subscriberHandlers({ subscribers, propagation, reads, onAcknowledge }),
     ...leaseHandlers({ state, reads, writes, hasStateVersion, claims, member, peers, clock }),
     ...serviceHandlers({
       ...components,

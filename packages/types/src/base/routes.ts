@@ -71,6 +71,7 @@ export const ROUTES = Object.freeze({
   "balance.pick": read("GET /api/v1/services/{name}/balance"),
   "balance.pickMany": read("GET /api/v1/services/{name}/balance/many"),
   "balance.explain": read("GET /api/v1/services/{name}/balance/explain"),
+  "balance.corrections": internal(read("GET /api/v1/services/{name}/balance/corrections")),
   "service.targets": read("GET /api/v1/prometheus/targets"),
 
   "token.list": read("GET /api/v1/tokens"),

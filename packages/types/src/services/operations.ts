@@ -5,6 +5,7 @@ import { jsonBody, operation, withPathName } from "../schema/operation.ts";
 import { booleanText, integerText, pollMs, several } from "../schema/query.ts";
 import { listOf, pagedListOf, WrittenSchema } from "../schema/reply.ts";
 import { InstanceFieldsSchema } from "./instance-schema.ts";
+import { HEALTH_STATES } from "./records.ts";
 import { registrationNeeds } from "./registration-needs.ts";
 import {
   BalanceExplanationSchema,
@@ -186,5 +187,17 @@ export const SERVICE_OPERATIONS = {
     summary: "Chooses instances, and returns the reasons",
     query: BalanceManyQuerySchema,
     reply: BalanceExplanationSchema,
+  }),
+  "balance.corrections": operation({
+    ...readsNamed,
+    summary: "Returns the instances whose health this node corrects in an outage",
+    query: z.strictObject({ name }),
+    reply: z.object({
+      items: listOf(
+        z
+          .object({ id: z.string(), definedIndex: z.int(), health: z.enum(HEALTH_STATES) })
+          .meta({ id: "CorrectedHealth" }),
+      ),
+    }),
   }),
 };

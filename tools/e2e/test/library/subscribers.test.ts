@@ -46,7 +46,9 @@ it.each(["websocket", "http"] as const)("a drain waits for the request of a fetc
   const repeated = setMode(name, "draining", 30_000);
   response.resolve(new Response());
   await fetching;
-  expect((await repeated).propagation).toEqual({ acknowledged: 4, pending: [] });
+  // Three servers, the library, and the cache of its client node.
+  expect((await repeated).propagation).toEqual({ acknowledged: 5, pending: [] });
   await library.close();
-  expect(await list(`service=${name}`)).not.toContainEqual(expect.objectContaining({ acknowledges: true }));
+  const acknowledging = (await list(`service=${name}`)).filter(({ acknowledges }) => acknowledges);
+  expect(acknowledging.map((subscriber) => subscriber.name)).toEqual(["client9"]);
 });

@@ -107,7 +107,7 @@ export class Corrections {
     this.#logged = { report: NO_CORRECTIONS, atMs: this.#parts.clock.nowMs() };
   }
 
-  /** A client node without any server cannot check the token of a caller who asks for its status. Its log still has the report. */
+  /** A client node without any server shows its status only to its own token. Its log still has the report. */
   #logChanges(): void {
     const atMs = this.#parts.clock.nowMs();
     if (atMs - this.#logged.atMs < LOG_MS) return;

@@ -11,7 +11,7 @@ import { foundService, type ServiceReads } from "./service-reads.ts";
 
 export interface BalanceParts {
   readonly reads: ServiceReads;
-  /** Corrects a service in an outage. */
+  /** Corrects a service in an outage. The instances keep their order, and the unchanged ones their identity. */
   readonly corrections: { corrected(stored: Service): Service };
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly zones: CallerZones;
@@ -49,6 +49,13 @@ export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
       choose(query, call, (balancer) => ({ items: balancer.pickMany(query.count, query.key).map(viewInstance) })),
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
+    "balance.corrections": async ({ query: { name } }, call) => {
+      const answer = await reads.service(name, "local", call);
+      call.accept(answer);
+      const stored = foundService(name, answer);
+      const changed = corrections.corrected(stored).instances.filter((one, at) => one !== stored.instances[at]);
+      return { items: changed.map(({ id, definedIndex, health }) => ({ id, definedIndex, health })) };
+    },
   };
 }
 

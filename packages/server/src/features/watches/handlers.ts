@@ -1,5 +1,5 @@
 import { follow, PROGRESS_MS, type Watches } from "@dister/model/watches";
-import { serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types/internal";
+import { type OperationInput, serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";
@@ -63,11 +63,14 @@ export function subscriberHandlers(parts: {
   readonly subscribers: Subscribers;
   readonly propagation: Pick<PropagationTracker, "list">;
   readonly reads: Pick<Reads, "ready">;
+  readonly onAcknowledge: (query: OperationInput<"subscriber.acknowledge">["query"], call: Call) => unknown;
 }): Handlers<"subscriber"> {
   return {
     "subscriber.list": ({ query }) => parts.propagation.list(query),
-    "subscriber.acknowledge": async ({ query: { service, name, subscriber, logId, busy, leave, named } }, call) => {
+    "subscriber.acknowledge": async (input, call) => {
+      const { service, name, subscriber, logId, busy, leave, named } = input.query;
       await parts.reads.ready("local");
+      parts.onAcknowledge(input.query, call);
       const target = named ? ({ type: "named", name: service } as const) : serviceTarget(service);
       const query = { target, name, subscriber };
       return { logId: await parts.subscribers.acknowledge(query, leave ? undefined : { logId, busy }, call) };

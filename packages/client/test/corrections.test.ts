@@ -1,0 +1,77 @@
+import { expect, test } from "vitest";
+import { FakeService } from "./fake-service.ts";
+
+const NO_LEADER = { status: 503, code: "DISTER_ERR_NO_LEADER" };
+
+/** A balancer over the instances a and b in the preferred zone, and x in another. */
+async function start() {
+  const service = new FakeService();
+  service.preferredZone = "east";
+  for (const id of "abx") await service.set(id, { zone: id === "x" ? "west" : "east" });
+  const client = service.connect();
+  const balancer = await client.balancer("orders");
+  const pass = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second++) await service.pass(1_000);
+  };
+  const correct = (ids: string, health = "unreachable", definedIndex = 1): void => {
+    service.corrections = ids.split("").map((id) => ({ id, definedIndex, health }));
+  };
+  const picked = (): string => [...new Set(Array.from({ length: 100 }, () => balancer.pick().id))].sort().join("");
+  return { service, client, pass, correct, picked };
+}
+
+test("while the watch makes progress, the node is not asked for corrections", async () => {
+  const { service, pass } = await start();
+  await pass(60);
+  expect(service.correctionsCount).toBe(0);
+});
+
+test("choices follow the node's corrections, also out of the zone, until the watch is back", async () => {
+  const { service, client, pass, correct, picked } = await start();
+  service.failure = NO_LEADER;
+  correct("a");
+  await pass(13);
+  expect(picked()).toBe("b");
+  const states: unknown[] = [];
+  client.onStateChange((state) => void states.push(state));
+  const count = service.correctionsCount;
+  correct("ab");
+  await pass(2);
+  expect(picked()).toBe("x");
+  correct("b");
+  await pass(2);
+  expect([picked(), service.correctionsCount - count, states]).toEqual(["a", 4, []]);
+
+  service.failure = undefined;
+  await pass(10);
+  const lastCount = service.correctionsCount;
+  await pass(20);
+  expect([picked(), service.correctionsCount]).toEqual(["ab", lastCount]);
+});
+
+test("corrections never empty a choice, end a drain, or apply to another registration", async () => {
+  const { service, pass, correct, picked } = await start();
+  await service.set("x", { zone: "west", mode: "draining" });
+  service.failure = NO_LEADER;
+  correct("ab", "critical");
+  await pass(13);
+  expect(picked()).toBe("ab");
+  correct("a", "critical", 2);
+  await pass(2);
+  expect(picked()).toBe("ab");
+  service.corrections = ["a", "b", "x"].map((id) => ({
+    id,
+    definedIndex: 1,
+    health: id === "x" ? "warning" : "critical",
+  }));
+  await pass(2);
+  expect(picked()).toBe("ab");
+});
+
+test("a node of 0.6.0 is rarely asked, and the choices stay", async () => {
+  const { service, pass, picked } = await start();
+  service.failure = NO_LEADER;
+  service.corrections = undefined;
+  await pass(60);
+  expect([picked(), service.correctionsCount]).toEqual(["ab", 2]);
+});

@@ -94,6 +94,17 @@ describe("KnownInstance.changedMs", () => {
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
   });
 
+  it("the return of an agent starts no damping, so the first results of its checks count at once", () => {
+    const clock = new ManualClock();
+    const instances = new Instances(clock);
+    const away = withResult(web([1], 5), "1", { ...since(clock, 60_000), health: "silent", away: true });
+    instances.load([away]);
+    const { changedMs } = instances.get("web/1")!;
+    clock.advance(1_000);
+    instances.update(changeOf(null, withResult(web([1], 5), "1", { ...since(clock, 0), health: "silent" })));
+    expect(instances.get("web/1")!.changedMs).toBe(changedMs);
+  });
+
   it("a new status has a new time, even while log time stands still", () => {
     const clock = new ManualClock();
     const instances = new Instances(clock);

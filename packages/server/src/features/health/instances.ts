@@ -137,10 +137,12 @@ export function knownChecks(key: string, service: ServiceSettings, instance: Ser
 
 /**
  * True if the status of an instance is unchanged. Comparing the time of the last change is not enough, because log time can stand
- * still after a change of leader. A first result that equals the initial status counts as no change.
+ * still after a change of leader. A first result that equals the initial status counts as no change. Neither does the loss or the
+ * return of an agent, although it sets that time.
  */
 function isSameChoice(before: ServiceInstance, after: ServiceInstance): boolean {
   if (before.health === "unknown")
     return passesOwnChecks(before) === passesOwnChecks(after) && after.health !== "warning";
-  return ownStatus(before) === ownStatus(after) && before.statusChangedAtMs === after.statusChangedAtMs;
+  const hasSameTime = before.statusChangedAtMs === after.statusChangedAtMs || before.away !== after.away;
+  return ownStatus(before) === ownStatus(after) && hasSameTime;
 }

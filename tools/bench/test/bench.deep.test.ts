@@ -110,13 +110,21 @@ test.skipIf(consul === undefined || ["wrk", "dnsperf"].some((name) => spawnSync(
   },
 );
 
-test.skipIf(consul === undefined || spawnSync("unshare", ["--net", "ip", "link"]).status !== 0)(
-  "after each failure, dister and Consul come to return only the survivor",
-  async () => {
-    const stdout = await bench("failures/main", ["--runs=1"]);
-    expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(3 * 5);
-  },
-);
+const canRunLan = consul !== undefined && spawnSync("unshare", ["--net", "ip", "link"]).status === 0;
+
+test.skipIf(!canRunLan)("in two sites, no request crosses, a drain loses none, and a lost site leaves", async () => {
+  const stdout = await bench("failures/main", ["--sites"]);
+  expect(stdout).toMatch(/addresses of the other site( +0 of [1-9]\d+){3} +[1-9]/);
+  expect(stdout).toMatch(/^drained zone\n +lost requests of 3 callers +0$/m);
+  expect(stdout).toMatch(/live instances that have left( +0){3}/);
+  expect(stdout.match(/, s( +\d+\.\d){3}/g), stdout).toHaveLength(5);
+  expect(stdout).toMatch(/all nodes agree again, s +\d/);
+});
+
+test.skipIf(!canRunLan)("after each failure, dister and Consul come to return only the survivor", async () => {
+  const stdout = await bench("failures/main", ["--runs=1"]);
+  expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(3 * 5);
+});
 
 test.skipIf(["wrk", "dnsperf"].some((name) => spawnSync(name, ["-h"]).error))(
   "a short comparison with and without zones prints a ratio for DNS and for balancing",

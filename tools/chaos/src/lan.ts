@@ -42,6 +42,8 @@ export interface Lan {
   readonly caller: LanMachine;
   /** Drops all packets between servers and clients, until the returned function is called. */
   cutServersFromClients(): () => void;
+  /** Drops all packets between two groups of machines, until the returned function is called. */
+  cut(one: readonly LanMachine[], other: readonly LanMachine[]): () => void;
 }
 
 /** Runs this program again in the sandbox, calls `use` there, and exits. */
@@ -66,11 +68,14 @@ export async function runOnLan(
     positions.map(
       (one, at) => new LanMachine(`${kind}${at + 1}`, network.real(one), peers, network.commandBefore(one)),
     );
+  const positionsOf = (machines: readonly LanMachine[]): number[] =>
+    [...servers, ...clients].filter((one) => machines.some(({ address }) => address === network.real(one)));
   await use({
     servers: machinesAt(servers, "server"),
     clients: machinesAt(clients, "client"),
     caller: new LanMachine("caller", network.bridgeAddress, peers, []),
     cutServersFromClients: () => links.add(between(servers, clients), { cut: true }),
+    cut: (one, other) => links.add(between(positionsOf(one), positionsOf(other)), { cut: true }),
   });
   process.exit(0);
 }

@@ -9,12 +9,14 @@ import { runOnLan } from "../../../chaos/src/lan.ts";
 import { measureDeadAddresses } from "./dead-addresses.ts";
 import { countFalseAlarms } from "./false-alarms.ts";
 import { boot, startAgents } from "./machines.ts";
+import { measureSites } from "./sites.ts";
 
 const { values } = parseArgs({
   options: {
     runs: { type: "string", default: "3" },
     rows: { type: "string", default: "" },
     "cut-off": { type: "string" },
+    sites: { type: "boolean", default: false },
   },
 });
 
@@ -30,6 +32,8 @@ async function countLostRequests(minutes: string): Promise<void> {
 }
 
 if (values["cut-off"] !== undefined) await countLostRequests(values["cut-off"]);
+else if (values.sites)
+  await runOnLan({ servers: 3, clients: 4 }, (lan) => measureSites(lan, { rows: new RegExp(values.rows) }));
 else {
   await runOnLan({ servers: 3, clients: 4 }, async ({ servers, clients: [survivor, ...others], caller }) => {
     await Promise.all([...servers, caller].map(startAgents));

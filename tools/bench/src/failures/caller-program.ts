@@ -14,7 +14,7 @@ const dister = connect();
 let requests: CallerReport["requests"] = [];
 const fetchService = dister.createFetch({
   fetch: (url, init) => {
-    requests.push(new URL(String(url)).hostname);
+    requests.push(new URL(new Request(url).url).hostname);
     return fetch(url, init);
   },
 });

@@ -17,7 +17,7 @@ async function start() {
     service.corrections = ids.split("").map((id) => ({ id, definedIndex, health }));
   };
   const picked = (): string => [...new Set(Array.from({ length: 100 }, () => balancer.pick().id))].sort().join("");
-  return { service, client, pass, correct, picked };
+  return { service, client, balancer, pass, correct, picked };
 }
 
 test("while the watch makes progress, the node is not asked for corrections", async () => {
@@ -74,4 +74,37 @@ test("a node of 0.6.0 is rarely asked, and the choices stay", async () => {
   service.corrections = undefined;
   await pass(60);
   expect([picked(), service.correctionsCount]).toEqual(["ab", 2]);
+});
+
+test("when the watch is back, listeners never get an instance that both the node and the cluster have taken out", async () => {
+  const { service, balancer, pass, correct } = await start();
+  const lists: string[] = [];
+  balancer.onChange((instances) => void lists.push(instances.map(({ id }) => id).join("")));
+  service.failure = NO_LEADER;
+  correct("a");
+  await pass(13);
+  await service.set("a", { zone: "east", health: "critical" });
+  service.failure = undefined;
+  await pass(10);
+  expect([service.waitingCount, lists]).toEqual([1, ["b"]]);
+});
+
+test("the drain of a corrected instance waits for its open request", async () => {
+  const { service, balancer, pass, correct } = await start();
+  const work = Promise.withResolvers<string>();
+  const used: string[] = [];
+  const result = balancer.use(({ id }) => used.push(id) && work.promise);
+  await service.wake();
+  service.failure = NO_LEADER;
+  correct(used[0]!);
+  await pass(13);
+  expect(service.busy).toBe("");
+  await service.set(used[0]!, { zone: "east", mode: "draining" });
+  service.failure = undefined;
+  await pass(10);
+  expect(service.busy).toBe(used[0]);
+  work.resolve("done");
+  await result;
+  await service.wake();
+  expect(service.busy).toBe("");
 });

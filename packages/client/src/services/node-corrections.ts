@@ -31,10 +31,9 @@ export class NodeCorrections {
     this.#apply = apply;
   }
 
-  /** Withdraws the corrections. Call it whenever the watch delivers a state, before that state is applied. */
+  /** Call it whenever the watch delivers a state. The reply to an open question is then ignored. */
   heardFromWatch(): void {
     this.#heardMs = this.#core.platform.clock.nowMs();
-    this.#apply([]);
   }
 
   async run(signal: AbortSignal): Promise<void> {

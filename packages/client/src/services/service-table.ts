@@ -110,7 +110,9 @@ export class ServiceTable {
     this.#core = core;
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
     this.#acknowledgments = new Acknowledgments(core, name, this);
-    this.#corrections = new NodeCorrections(core, name, (corrections) => this.#correct(corrections));
+    this.#corrections = new NodeCorrections(core, name, (corrections) => {
+      if (this.#correct(corrections)) this.#notify();
+    });
     const correcting = tasks.run((signal) => this.#corrections.run(signal));
     const following = tasks.run((signal) => this.#follow(signal));
     const acknowledging = tasks.run((signal) => this.#acknowledgments.run(signal));
@@ -239,11 +241,13 @@ export class ServiceTable {
     const states = followState(this.#core, { service: this.name }, options, (event) => event);
     for await (const { entries, changes, logId } of states) {
       this.#corrections.heardFromWatch();
+      // Observers must not see the state between the corrections and the changes, in which a lost instance is back.
+      const wasCorrected = this.#correct([]);
       if (changes === undefined) this.#load([...entries.values()]);
       else this.#apply(changes);
       this.#logId = logId;
       this.#waited.abort();
-      if (changes?.length !== 0) this.#notify();
+      if (wasCorrected || changes?.length !== 0) this.#notify();
       this.nodeZone.refresh();
       this.#acknowledgments.changed();
     }
@@ -267,8 +271,9 @@ export class ServiceTable {
     this.#startRecoveries();
   }
 
-  #correct(corrections: readonly Correction[]): void {
-    if (corrections.length + this.#uncorrected.size === 0) return;
+  /** Replaces all earlier corrections. @returns whether an instance has changed. */
+  #correct(corrections: readonly Correction[]): boolean {
+    if (corrections.length + this.#uncorrected.size === 0) return false;
     const byId = new Map(corrections.map((correction) => [correction.id, correction]));
     let isChanged = false;
     for (const id of new Set([...this.#uncorrected.keys(), ...byId.keys()])) {
@@ -282,7 +287,7 @@ export class ServiceTable {
       this.#change(id, instance);
       isChanged = true;
     }
-    if (isChanged) this.#notify();
+    return isChanged;
   }
 
   #change(id: string, instance: FollowedInstance | null): void {

@@ -1,4 +1,5 @@
 import { encodeCommand, openStore, type Store } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
 import {
@@ -10,7 +11,7 @@ import {
   NO_LOGGER,
   ROLE,
 } from "@dister/types";
-import { type Backend, DEFAULT_PORTS } from "@dister/types/internal";
+import { type Backend, DEFAULT_PORTS, encodeMembership, membershipOf } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import type { OwnResult } from "../src/calls/own-results.ts";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
@@ -45,6 +46,15 @@ export class Agent {
     const agent = new Agent(store, 0, options);
     await agent.write({ type: "kvDelete", keys: [] });
     return agent;
+  }
+
+  /** As {@link open}, in a cluster with the newest state version. */
+  static async openUpgraded(): Promise<Agent> {
+    const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
+    onTestFinished(() => store.close());
+    const payload = encodeMembership(membershipOf([], STATE_VERSION));
+    await store.apply([{ index: 1, term: 1, r: 7, kind: ENTRY_KIND.membership, payload }]);
+    return new Agent(store, 0);
   }
 
   constructor(store: Store, member: number, options?: ConsulOptions) {

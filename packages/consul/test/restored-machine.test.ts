@@ -1,11 +1,8 @@
 // What an agent that keeps running repeats and confirms, in a cluster that starts from a real copy of the state.
 
 import { definitionOf, usability } from "@dister/model/services";
-import { openStore } from "@dister/store";
-import { STATE_VERSION } from "@dister/store/internal";
-import { type Command, ENTRY_KIND, NO_LOGGER, type ServiceInstance } from "@dister/types";
-import { encodeMembership, membershipOf } from "@dister/types/internal";
-import { expect, onTestFinished, test } from "vitest";
+import type { Command, ServiceInstance } from "@dister/types";
+import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 import { CutAgent } from "./cut-agent.ts";
 
@@ -18,11 +15,8 @@ const modeChange = (mode: "active" | "draining"): Command => ({ type: "instanceM
 
 /** A server that knows the machine `n1`, and records its commands. */
 async function openServer(): Promise<{ server: Agent; commands: Command[] }> {
-  const store = await openStore({ path: ":memory:", logger: NO_LOGGER });
-  onTestFinished(() => store.close());
-  const payload = encodeMembership(membershipOf([], STATE_VERSION));
-  await store.apply([{ index: 1, term: 1, r: 7, kind: ENTRY_KIND.membership, payload }]);
-  const server = new Agent(store, 0);
+  const server = await Agent.openUpgraded();
+  const { store } = server;
   await server.join("n1", "127.0.1.1", "A".repeat(16));
   server.joinAgent = async () => store.machine("n1")!.agent!;
   const commands: Command[] = [];

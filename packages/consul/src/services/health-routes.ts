@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SCOPE, type Nodes } from "@dister/model/consul-catalog";
+import { NODES_SCOPE, type Nodes } from "@dister/model/consul-catalog";
 import { ConsulError } from "../base/errors.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import { entriesIn } from "../calls/catalog.ts";
@@ -7,23 +7,24 @@ import type { VisibleNames } from "../calls/visible-names.ts";
 import { type Entry, STATUSES } from "../definitions/checks.ts";
 import { Filter } from "../filter/filter.ts";
 import { SELECTORS } from "../filter/selectors.ts";
+import { type CheckOwners, Near } from "./near.ts";
 import { catalogQuery, oneService, selected, selectedNodes, selector } from "./selection.ts";
 import { CheckViews, viewNode, viewService } from "./views.ts";
 
-/** The instances and the nodes whose checks a reply lists, and the nodes that it can name. */
-type CheckOwners = (visible: VisibleNames) => { entries: Iterable<Entry>; listed?: CatalogNode[]; nodes: Nodes };
+/** Returns the owners of the checks in a reply, in groups that follow each other, and the nodes that the reply can name. */
+type Selection = (visible: VisibleNames) => { groups: CheckOwners[]; nodes: Nodes };
 
 /** `/v1/health`. */
 export function healthRoutes(parts: RouteParts): Routes {
   const { catalog } = parts;
-  const checks = (call: ConsulCall, owners: CheckOwners, state = "any"): Query["reply"] => {
+  const checks = (call: ConsulCall, select: Selection, state = "any"): Query["reply"] => {
     const filter = new Filter(call, SELECTORS.check);
     return (visible) => {
-      const { entries, listed = [], nodes } = owners(visible);
+      const { groups, nodes } = select(visible);
+      const views = new CheckViews(nodes);
+      const ofOwners = groups.values().flatMap(({ entries, listed }) => views.ofAll(entries, listed));
       return jsonJoined(
-        filter.select(new CheckViews(nodes).ofAll(entries, listed), (all) =>
-          all.filter(({ Status }) => state === "any" || Status === state),
-        ),
+        filter.select(ofOwners, (all) => all.filter(({ Status }) => state === "any" || Status === state)),
       );
     };
   };
@@ -31,27 +32,31 @@ export function healthRoutes(parts: RouteParts): Routes {
     "GET health/service/": (call) => serviceHealth(call, parts),
     "GET health/checks/": (call) => ({
       ...oneService("health/checks", call, parts),
-      reply: checks(call, (visible) => selected(call, parts, visible)),
+      reply: checks(call, (visible) => {
+        const { entries, nodes } = selected(call, parts, visible);
+        return { groups: [{ entries, listed: [] }], nodes };
+      }),
     }),
     "GET health/node/": (call) => ({
       ...catalogQuery({ route: "health/node", name: call.name.toLowerCase() }, parts),
       reply: checks(call, (visible) => {
         const nodes = catalog.nodes.frozen([call.name]);
         const listed = visible.has(NODES_SCOPE) ? nodes.all() : [];
-        return { entries: catalog.ofNode(call.name, visible), listed, nodes };
+        return { groups: [{ entries: catalog.ofNode(call.name, visible), listed }], nodes };
       }),
     }),
     "GET health/state/": (call) => {
       const states: string[] = ["any", "unknown", ...STATUSES];
       if (!states.includes(call.name))
         throw new ConsulError(400, `Invalid check state: expected any, ${STATUSES.join(", ")}`);
-      const owners: CheckOwners = (visible) => {
+      const near = new Near(call, parts);
+      const select: Selection = (visible) => {
         const nodes = catalog.nodes.allFrozen();
         const entries = entriesIn(catalog.services(visible), selector(call, nodes));
-        return { entries, listed: selectedNodes(call, nodes, visible), nodes };
+        return { groups: near.groups({ entries, listed: selectedNodes(call, nodes, visible) }), nodes };
       };
-      const query = catalogQuery({ route: "health/state", name: call.name }, parts);
-      return { ...query, reply: checks(call, owners, call.name) };
+      const query = near.keyed(catalogQuery({ route: "health/state", name: call.name }, parts));
+      return { ...query, reply: checks(call, select, call.name) };
     },
   };
 }

@@ -4,6 +4,14 @@ import type { ConsulCall } from "../calls/call.ts";
 import type { Query, RouteParts } from "../calls/route.ts";
 import type { Entry } from "../definitions/checks.ts";
 
+const DISTANCES = ["own", "inZone", "far"] as const;
+
+/** The instances and the nodes whose checks a reply lists. */
+export interface CheckOwners {
+  readonly entries: Iterable<Entry>;
+  readonly listed: readonly CatalogNode[];
+}
+
 interface Place {
   /** The name of a node, in lower case. */
   readonly name: string;
@@ -28,21 +36,27 @@ export class Near {
   }
 
   entries(entries: Entry[]): Entry[] {
-    return this.#sorted(entries, ({ instance }) => ({
-      name: nodeNameOf(instance).toLowerCase(),
-      zone: zoneOf(instance),
-    }));
+    return this.#sorted(entries, placeOfEntry);
   }
 
   nodes(nodes: CatalogNode[]): CatalogNode[] {
     return this.#sorted(nodes, placeOfNode);
   }
 
+  /** Splits nodes and instances into groups, the nearest first. Without an origin, it does not iterate over them. */
+  groups(all: CheckOwners): CheckOwners[] {
+    const origin = this.#origin();
+    if (origin === undefined) return [all];
+    const entries = Object.groupBy(all.entries, (entry) => distance(origin, placeOfEntry(entry)));
+    const listed = Object.groupBy(all.listed, (node) => distance(origin, placeOfNode(node)));
+    return DISTANCES.map((one) => ({ entries: entries[one] ?? [], listed: listed[one] ?? [] }));
+  }
+
   #sorted<Item>(items: Item[], placeOf: (item: Item) => Place): Item[] {
     const origin = this.#origin();
     if (origin === undefined) return items;
-    const { own = [], inZone = [], far = [] } = Object.groupBy(items, (item) => distance(origin, placeOf(item)));
-    return [...own, ...inZone, ...far];
+    const groups = Object.groupBy(items, (item) => distance(origin, placeOf(item)));
+    return DISTANCES.flatMap((one) => groups[one] ?? []);
   }
 
   /** As in Consul, an unknown node is no error, and leaves the order as it is. */
@@ -54,11 +68,15 @@ export class Near {
   }
 }
 
+function placeOfEntry({ instance }: Entry): Place {
+  return { name: nodeNameOf(instance).toLowerCase(), zone: zoneOf(instance) };
+}
+
 function placeOfNode({ name, machine }: CatalogNode): Place {
   return { name: name.toLowerCase(), zone: zoneOfMachine(machine) };
 }
 
-function distance(origin: Place, { name, zone }: Place): "own" | "inZone" | "far" {
+function distance(origin: Place, { name, zone }: Place): (typeof DISTANCES)[number] {
   if (name === origin.name) return "own";
   return zone !== undefined && zone === origin.zone ? "inZone" : "far";
 }

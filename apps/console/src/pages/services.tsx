@@ -18,6 +18,7 @@ export function ServicesPage({ services, rollouts }: Cluster) {
   const { query } = route.value;
   const all = services.data ?? [];
   const instances = all.flatMap(({ instances }) => instances);
+  const hasZones = instances.some(hasZone);
   return (
     <Page
       title="Services"
@@ -36,10 +37,16 @@ export function ServicesPage({ services, rollouts }: Cluster) {
               empty={all.length > 0 ? "No service matches." : "No services yet. Register the first one."}
               columns={[
                 ["Service", ({ name }) => <a href={hrefOf(`services/${name}`, query)}>{name}</a>],
-                ["Instances", (service) => <Counts {...service} />, "broad"],
+                ["Instances", (service) => <Counts {...service} />, hasZones ? "medium" : "broad"],
                 ["Health", (service) => <HealthBar {...service} />, "optional"],
-                ...(instances.some(hasZone)
-                  ? [["Zones", (service: Service) => <ZoneCounts instances={service.instances} />, "optional"] as const]
+                ...(hasZones
+                  ? [
+                      [
+                        "Zones",
+                        (service: Service) => <ZoneCounts instances={service.instances} />,
+                        "medium optional",
+                      ] as const,
+                    ]
                   : []),
                 ["Tags", ({ instances }) => <Tags tags={tagsOf(instances)} />, "optional"],
               ]}

@@ -88,6 +88,11 @@ test("the drain of a zone refuses to take the last instance of a service, and re
   await shown(["status"], /^web +1\/1 +1\/1$/m);
 });
 
+test.each(["drain", "resume"])("node %s with a misspelled zone says where the zones are listed", async (command) => {
+  const { code, err } = await admin("node", command, "--zone", "B");
+  expect([code, err]).toEqual([4, expect.stringMatching(/no machine is in the zone B.*dister node ls --machines/)]);
+});
+
 test("a new zone in a file or from a repeated join takes effect without a new registration", async () => {
   writeFile("a");
   web1.signal("SIGHUP");

@@ -19,7 +19,7 @@ export function setZoneMode({ zone, mode, reason, isForced }: Omit<ZoneModeComma
     throw new Rejection(
       "DISTER_ERR_MACHINE_NOT_FOUND",
       { name: zone },
-      { message: `no machine is in the zone ${zone}` },
+      { message: `no machine is in the zone ${zone}. "dister node ls --machines" shows the zone of each machine` },
     );
   if (mode !== "active" && !isForced) assertInstancesLeft(context, zone);
   const old = zones.drainOf(zone);

@@ -93,7 +93,10 @@ test("the drain of a corrected instance waits for its open request", async () =>
   const { service, balancer, pass, correct } = await start();
   const work = Promise.withResolvers<string>();
   const used: string[] = [];
-  const result = balancer.use(({ id }) => used.push(id) && work.promise);
+  const result = balancer.use(({ id }) => {
+    used.push(id);
+    return work.promise;
+  });
   await service.wake();
   service.failure = NO_LEADER;
   correct(used[0]!);

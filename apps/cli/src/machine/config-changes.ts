@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Ports } from "@dister/types";
 import { DEFAULT_PORTS } from "@dister/types/internal";
 import { isLoopback, writtenAddress } from "@dister/types/internal/addresses";
+import type { ConsulPorts } from "./consul-ports.ts";
 
 /**
  * The settings that the setup commands read from an existing configuration file. All are optional, because an operator may have
@@ -20,8 +21,8 @@ export interface WrittenConfig {
   readonly Peers?: readonly string[];
   readonly Ports?: Partial<Ports>;
   readonly Api?: { readonly host?: string; readonly loopback?: boolean };
-  readonly Consul?: { readonly host?: string };
-  readonly Dns?: { readonly host?: string };
+  readonly Consul?: { readonly host?: string; readonly port?: number };
+  readonly Dns?: { readonly host?: string; readonly port?: number };
   readonly Tls?: { readonly issuers?: readonly string[]; readonly fallbackFile?: string };
 }
 
@@ -38,6 +39,7 @@ export type ConfigChanges = Record<string, unknown>;
 interface Request {
   readonly address?: string | undefined;
   readonly basePort?: number | undefined;
+  readonly consulPorts?: ConsulPorts;
   /** Replaces these names of the metadata. */
   readonly meta?: WrittenConfig["Meta"];
   /** Servers to contact before those that the configuration lists. */
@@ -53,13 +55,14 @@ export function portsFrom(basePort: number): Ports {
 /** Returns the settings that differ from what is asked for. */
 export function configChanges(
   config: WrittenConfig,
-  { address, basePort, meta = {}, servers = [] }: Request,
+  { address, basePort, consulPorts = {}, meta = {}, servers = [] }: Request,
 ): ConfigChanges {
   const oldHost = chosenAddress(config);
   const oldPorts = { ...DEFAULT_PORTS, ...config.Ports };
   const ports = basePort === undefined ? oldPorts : portsFrom(basePort);
   const changes = address === undefined || address === oldHost ? {} : addressChanges(config, address);
   if (!isDeepStrictEqual(ports, oldPorts)) changes["Ports"] = ports;
+  for (const [section, port] of Object.entries(consulPorts)) changes[`${section}.port`] = port;
   if (Object.entries(meta).some(([name, value]) => config.Meta?.[name] !== value))
     changes["Meta"] = { ...config.Meta, ...meta };
 

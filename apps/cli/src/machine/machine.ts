@@ -16,12 +16,13 @@ import type { Io } from "../terminal/io.ts";
 import { printableLines } from "../terminal/output.ts";
 import { type ConfigChanges, portsFrom, type ServerAddress, WILDCARDS, type WrittenConfig } from "./config-changes.ts";
 import { withSetting } from "./config-text.ts";
+import { assertFreeConsulPorts, type ConsulFlags, type ConsulPorts, newConsulPorts } from "./consul-ports.ts";
 import { listenFailure } from "./listen-failure.ts";
 import { assertMeta } from "./meta.ts";
 import { setupError } from "./setup-error.ts";
 
 /** Options of `init` and `join`. */
-export interface MachineOptions {
+export interface MachineOptions extends ConsulFlags {
   readonly name?: string | undefined;
   /** The address at which other nodes reach this machine. */
   readonly address?: string;
@@ -93,6 +94,11 @@ export class Machine {
     return this.#options.basePort;
   }
 
+  /** The ports of the Consul API and of DNS that the node has yet to get. */
+  get consulPorts(): ConsulPorts {
+    return newConsulPorts(this.#options, this.config);
+  }
+
   get meta(): MachineOptions["meta"] {
     return this.#options.meta;
   }
@@ -151,6 +157,7 @@ export class Machine {
     const listen = this.#listenHost(role, serverHost);
     for (const port of Object.values(this.#ports)) await assertFree(listen, port);
     if (!isLoopback(listen)) await assertFree("127.0.0.1", this.#ports.api);
+    await assertFreeConsulPorts(this.consulPorts, { nodePorts: Object.values(this.#ports) });
     makeDirectory(configDirectory, this.isSystem ? 0o755 : 0o700);
     // Another user may have created the directory since the first check.
     assertPrivatePath(configDirectory);
@@ -161,8 +168,11 @@ export class Machine {
   /** Checks the new address and the new ports of an existing node, which may still be running. */
   async assertCanMove(): Promise<void> {
     if (this.address !== undefined) await assertOwn(this.address);
+    const { config } = this;
+    const nodePorts = Object.values({ ...this.#ports, ...(this.basePort === undefined && config?.Ports) });
+    await assertFreeConsulPorts(this.consulPorts, { config, nodePorts });
     if (this.basePort === undefined) return;
-    const { Role, Listen = "127.0.0.1", Ports = {} } = this.config ?? {};
+    const { Role, Listen = "127.0.0.1", Ports = {} } = config ?? {};
     const listen = Role === "client" ? Listen : (this.address ?? Listen);
     const held = Object.values(Ports);
     for (const port of Object.values(this.#ports)) if (!held.includes(port)) await assertFree(listen, port);
@@ -196,6 +206,7 @@ export class Machine {
       ClientSecretFile: paths.clientSecret,
       Peers: others.map(({ host, raft }) => writtenAddress(host, raft)),
       Ports: this.#ports,
+      ...Object.fromEntries(Object.entries(this.consulPorts).map(([section, port]) => [section, { port }])),
       SavePath: paths.data,
       Agent: { tokenFile: paths.nodeToken },
       Tls: {

@@ -3,6 +3,7 @@ import { commandLine } from "@dister/model/text";
 import { LIMITS, ROLE } from "@dister/types";
 import { DEFAULT_PORTS, NODE_NAME, type RoleName } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { CONSUL_PORTS } from "../machine/consul-ports.ts";
 import { readMeta, type WaitFlags, withWait } from "../service/commands.ts";
 import type { Applications } from "../session/applications.ts";
 import { accumulating, durationOption, readInteger, readPath } from "../session/arguments.ts";
@@ -84,7 +85,7 @@ export function addSetup(program: Command, session: Session, applications: Appli
         io.stderr.write("warning: other users can see this token; next time, pass it on standard input\n");
       const isOptional = given === undefined && hasNode(options, io);
       const line = isArgument ? given : await readSecretInput("the join token", io, { isOptional });
-      const token = line.trim().replace(/^dister join (<<< )?/, "");
+      const token = line.trim().replace(/^dister join (--consul )?(<<< )?/, "");
       session.show(await join({ ...options, token }, io, session.daemonProgram(), applications));
     });
   withWait(program.command("leave"))
@@ -131,6 +132,12 @@ function withMachine(command: Command, defaultAddress: string): Command {
       (port) => readInteger(port, 1, 65_533),
     )
     .option(
+      "--consul",
+      `Also serve the Consul API (port ${CONSUL_PORTS.Consul}) and DNS (${CONSUL_PORTS.Dns}) on 127.0.0.1`,
+    )
+    .option("--consul-port <port>", "Serve the Consul API on this port", readPort)
+    .option("--dns-port <port>", "Serve DNS on this port", readPort)
+    .option(
       "--dir <directory>",
       "Keep all files in this directory, and run as the current user instead of as a service",
       readPath,
@@ -139,6 +146,11 @@ function withMachine(command: Command, defaultAddress: string): Command {
 
 function roleOption(description: string): Option {
   return new Option("--role <role>", description).choices(Object.keys(ROLE));
+}
+
+/** The user of the service cannot listen on lower ports. */
+function readPort(port: string): number {
+  return readInteger(port, 1_024, 65_535);
 }
 
 function readName(name: string): string {

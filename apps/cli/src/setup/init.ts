@@ -77,7 +77,7 @@ export async function init(options: InitOptions, io: Io, daemon: Program, applic
   await service.waitFor(() => unrecordedAddress(admin, machine));
   const invitations = [];
   for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
-  const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token)}`);
+  const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token, options)}`);
   const text = [
     `${machine.name} is running. One machine is a complete cluster.`,
     "To add machines, run these lines there. Each works once, for an hour; dister invite prints more.",

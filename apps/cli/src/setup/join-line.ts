@@ -1,4 +1,4 @@
 /** Returns the command that uses a join token. The shell passes the token on standard input, so no process list shows it. */
-export function joinLine(token: string): string {
-  return `dister join <<< ${token}`;
+export function joinLine(token: string, { consul = false }: { readonly consul?: boolean | undefined } = {}): string {
+  return `dister join ${consul ? "--consul " : ""}<<< ${token}`;
 }

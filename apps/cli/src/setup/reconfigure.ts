@@ -16,8 +16,8 @@ export async function reconfigure(
   applications: Applications,
   servers: readonly ServerAddress[] = [],
 ): Promise<void> {
-  const { address, basePort, meta, paths } = machine;
-  const changes = configChanges(machine.config!, { address, basePort, meta, servers });
+  const { address, basePort, consulPorts, meta, paths } = machine;
+  const changes = configChanges(machine.config!, { address, basePort, consulPorts, meta, servers });
   if (Object.keys(changes).length === 0) return machine.report(`kept ${paths.config}`);
   if ("Ports" in changes && machine.isSystem) assertNoUnits(applications.unitNames());
   assertMeta(changes["Meta"]);

@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { route } from "./live/route.ts";
-import { caller, denied, health, promptForToken, signOut } from "./live/session.ts";
+import { caller, denied, hasSignedIn, health, promptForToken, signOut } from "./live/session.ts";
 import { useCluster } from "./live/use-cluster.ts";
 import { hrefOf } from "./model/address.ts";
 import { visible } from "./model/format.ts";
@@ -90,8 +90,8 @@ export function Shell({ isOffline }: { isOffline: boolean }) {
 }
 
 function Account() {
-  const { id, name } = caller.value!;
-  if (id === null)
+  const { name } = caller.value!;
+  if (!hasSignedIn())
     return denied("admin") ? (
       <button type="button" onClick={() => promptForToken()}>
         Sign in

@@ -42,7 +42,8 @@ export interface ConsulComponents extends OwnResultComponents {
   readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
   /**
-   * The process that serves the API. Without it, the routes `agent/reload`, `agent/leave`, and `agent/force-leave` do not exist.
+   * The process that serves the API. Without it, the routes `agent/reload`, `agent/token`, `agent/leave`, and
+   * `agent/force-leave` do not exist.
    */
   readonly daemon?: Daemon;
 }

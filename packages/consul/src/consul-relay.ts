@@ -1,10 +1,11 @@
 import { DisterError, LIMITS } from "@dister/types";
 import type { AdapterRelay, AdapterReply, AdapterRequest, HttpAdapter, RelayedRequest } from "@dister/types/internal";
 import { errorReply } from "./base/errors.ts";
+import { bodyText, Fields, parseJson } from "./base/fields.ts";
 import { decodedPath } from "./base/ids.ts";
 import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
-import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
+import { type Daemon, givenToken, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
 import { urlWithFormat } from "./services/instance-health.ts";
 
 /**
@@ -86,14 +87,16 @@ export class ConsulRelay implements HttpAdapter {
   }
 
   /**
-   * Passes a Consul request on to a server. For `agent/reload` and `agent/leave`, this also reloads or stops the local process,
-   * but only after the server has confirmed that the caller has the necessary rights.
+   * Passes a Consul request on to a server. For `agent/reload`, `agent/token/`, and `agent/leave`, this also acts on the local
+   * process, but only after the server has confirmed that the caller has the necessary rights.
    */
   async #send(line: string, request: RelayedRequest): Promise<AdapterReply> {
     if (this.#isLeaving && JOINING.test(line)) throw new DisterError("DISTER_ERR_STOPPED", { what: "the agent" });
     const reply = await this.#relay.send(request);
     if (reply.status !== 200 || this.#daemon === undefined) return reply;
     if (line === "PUT /v1/agent/reload") this.#daemon.reload();
+    if (line.startsWith("PUT /v1/agent/token/"))
+      await this.#daemon.setDefaultToken(givenToken(new Fields(parseJson(bodyText(Buffer.from(request.body))))));
     if (line !== "PUT /v1/agent/leave") return reply;
     this.#isLeaving = true;
     const url = "/v1/agent/leave?agent-stopped";

@@ -137,7 +137,7 @@ export class Bench {
     const { cache, reads, heartbeat, clock } = this;
     const corrections = { corrected: <T>(stored: T): T => stored };
     const parts = { cache, reads, corrections, heartbeat, clock, servers: () => [], logger: NO_LOGGER };
-    const catalog = new ClientCatalog({ ...parts, forwarded: new ForwardedCatalogs(this.forwarder) }, "dns");
+    const catalog = new ClientCatalog({ ...parts, forwarded: new ForwardedCatalogs(this.forwarder) }, () => "dns");
     this.catalog = catalog;
     return async (name) => {
       const found = await catalog.catalogOf({ type: "service", name });

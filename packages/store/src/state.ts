@@ -1,4 +1,4 @@
-import { stateVersionOf } from "@dister/types/internal";
+import { defaultQuota, stateVersionOf } from "@dister/types/internal";
 import { RemovedNodes } from "./access/removed-nodes.ts";
 import { type AccessState, getAccess } from "./access/table.ts";
 import { StoredTokens } from "./access/tokens.ts";
@@ -28,7 +28,7 @@ export function emptyState(): State {
   const tokens = new StoredTokens((owner) => ledger.quotaChanged(owner));
   const ledger: Ledger = new Ledger(
     (owner) => tokens.quotaOf(owner, getAccess({ access }).roles),
-    () => quotaMachineCount(state),
+    (resource) => defaultQuota(resource, quotaMachineCount(state), getAccess({ access }).stateBytesMax),
   );
   const leases = new Leases();
   const vacatedLeases: State["vacatedLeases"] = new Set();

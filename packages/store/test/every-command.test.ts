@@ -165,6 +165,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
       invitation: fc.record({ name: text, services: few(text), reusable: fc.boolean() }),
     }),
   }),
+  stateLimitSet: fc.record({ bytes: number }),
   authoritySet: fc.record({ authority: fc.record({ generation: number, cert: text, key: text, bridge: text }) }),
   ownerRemove: fc.record({ owner: text, keys: few(text) }),
   digest: fc.record({}),

@@ -6,6 +6,7 @@ export {
   byResource,
   defaultQuota,
   fullness,
+  OWNER_STATE_PART_MAX,
   type OwnerUsage,
   RESOURCE_NAMES,
   RESOURCES,
@@ -190,7 +191,13 @@ export type {
   StatusChange,
 } from "./services/commands.ts";
 export type { ConsulFields, FixedCheck } from "./services/consul-schema.ts";
-export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/http-check.ts";
+export {
+  CHECK_HEADERS_MAX,
+  CHECK_MARK_HEADER,
+  isSafeMethod,
+  parseCheckHeaders,
+  parseExpectedStatus,
+} from "./services/http-check.ts";
 export { CHECK_TIMING, type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
 export { instanceIds, SERVICE_NAME } from "./services/instance-id.ts";
 export type { FileSource, InstanceSpec } from "./services/instance-schema.ts";

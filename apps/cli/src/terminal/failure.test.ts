@@ -37,6 +37,6 @@ it.each([
 
 it("a command with a wrong token is told only where its token comes from", () => {
   expect(textOf(new DisterError("DISTER_ERR_TOKEN", { got: "an expired token" }))).toMatch(
-    /\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN\.$/,
+    /\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN\. Without them, it is the default token of the node\.$/,
   );
 });

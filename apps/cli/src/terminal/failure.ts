@@ -130,7 +130,7 @@ export function hintText(error: DisterError, { change, command = [] }: RequestCo
   if (code === "DISTER_ERR_TOKEN") {
     return details["isAnonymous"] === true
       ? NO_TOKEN_HINT
-      : "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.";
+      : "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN. Without them, it is the default token of the node.";
   }
   if (code === "DISTER_ERR_DENIED" && details["isAnonymous"] === true) return NO_TOKEN_HINT;
   if (code === "DISTER_ERR_FORBIDDEN" && details["needsTls"] === true) return CA_HINT;

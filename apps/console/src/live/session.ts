@@ -48,6 +48,9 @@ export const tokenPrompt = signal<string>();
 /** True once another token has signed in. Nothing may then prevent the reload of the page. */
 export let isChangingCaller = false;
 
+/** False for a caller that has its rights from the role `anonymous`, or from the default token of the node. */
+export const hasSignedIn = (): boolean => token !== "";
+
 export const denied = (right: Right, name?: string) => missingRight(caller.value?.rules ?? [], right, name);
 export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ?? [], right);
 export const wholeNames = (right: Right) => grantedNames(caller.value?.rules ?? [], right);

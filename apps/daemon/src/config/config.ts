@@ -141,6 +141,7 @@ function pathsOf({
     "Checks.ca": Checks.ca,
     "Backups.directory": Backups.directory,
     "Agent.tokenFile": Agent.tokenFile,
+    "Agent.defaultTokenFile": Agent.defaultTokenFile,
     "Agent.directory": Agent.directory,
   };
 }

@@ -76,10 +76,16 @@ function withTokenFile(agent: Config["Agent"], logger: Logger): Config["Agent"] 
     throw refuse(`${path} in addition to Agent.token`, "only one of them", {
       message: `both Agent.token and ${key} are set. Remove one of them`,
     });
+  return { ...agent, token: readTokenFile({ key, path }, logger) };
+}
+
+/** @throws DisterError `DISTER_ERR_CONFIG`, which names `key`, unless the file contains one token. */
+export function readTokenFile({ key, path }: { key: string; path: string }, logger: Logger): string {
+  const refuse = refusal(key);
   const token = textOf(path, refuse);
   if (!/^\S{1,200}$/.test(token)) throw refuse(`${path} with ${token.length} characters`, "a file with one token");
   warnIfReadable(path, key, logger);
-  return { ...agent, token };
+  return token;
 }
 
 function refusal(key: string) {

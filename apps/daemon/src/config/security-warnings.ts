@@ -8,7 +8,8 @@ import { requiresCredentials } from "./secrets.ts";
 export function warnOpenPaths(config: Config, logger: Logger): void {
   const { SavePath, LogPath, SecretFile, FormerSecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
   const directories = [SavePath, LogPath, Backups.directory, Agent.directory];
-  const files = [SecretFile, FormerSecretFile, ClientSecretFile, Agent.tokenFile, Tls.cert, Tls.key, Tls.ca, Checks.ca];
+  const tokenFiles = [Agent.tokenFile, Agent.defaultTokenFile];
+  const files = [SecretFile, FormerSecretFile, ClientSecretFile, ...tokenFiles, Tls.cert, Tls.key, Tls.ca, Checks.ca];
   for (const path of new Set([...directories, ...files].filter(Boolean))) {
     const reason = pathProblem(path, { isShared: true });
     if (reason !== undefined) logger.warn("other users can change a path of the node", { path, reason });

@@ -42,6 +42,7 @@ const OF_OTHER_RIGHTS: Partial<Record<Command["type"], readonly Right[]>> = {
   roleSet: ["admin"],
   roleDelete: ["admin"],
   authoritySet: ["admin"],
+  stateLimitSet: ["admin"],
   ownerRemove: ["admin"],
   machineJoin: ["agent"],
   machineStop: ["agent"],

@@ -11,6 +11,7 @@ import type { HttpAdapter } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { replaceFile } from "@dister/types/internal/files";
 import { dataDirectories } from "../offline/data-directories.ts";
+import type { DefaultTokenFile } from "./default-token-file.ts";
 
 interface AdapterParts {
   readonly clock: Clock;
@@ -20,6 +21,7 @@ interface AdapterParts {
   readonly config: Config;
   readonly api: ApiOptions;
   readonly closers: (() => unknown)[];
+  readonly tokenFile: DefaultTokenFile;
   readonly reloadCertificates: () => void;
   /** Stops the node. It is called after `consul leave` has taken the node's machine out of the cluster. */
   readonly onLeft: () => void;
@@ -58,7 +60,7 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
         refused: (caller, name, code) => backend.open(caller, name).end(code),
         agentOf: (caller) => agents.joinFor(caller),
       },
-      { ...api, ...Consul },
+      { ...api, ...Consul, defaultToken: node.defaultToken },
     );
     await open("Consul", server, parts);
   }
@@ -104,19 +106,21 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
       "Consul",
       new AdapterServer(
         { ...parts, accounts: node.accounts, metrics: node.metrics, adapter },
-        { ...parts.api, ...Consul },
+        { ...parts.api, ...Consul, defaultToken: node.defaultToken },
       ),
       parts,
     );
   }
 }
 
-export function daemonOf(agent: ClientNode["agent"], { reloadCertificates, onLeft }: AdapterParts): Daemon {
+export function daemonOf(agent: ClientNode["agent"], { tokenFile, reloadCertificates, onLeft }: AdapterParts): Daemon {
   return {
     reload() {
       reloadCertificates();
+      tokenFile.reload();
       agent.reload();
     },
+    setDefaultToken: (secret) => tokenFile.set(secret),
     leave(remove) {
       agent.stop();
       return remove().finally(onLeft);

@@ -60,6 +60,7 @@ import { VERSION } from "../version.ts";
 import { daemonOf, openClientAdapters } from "./adapters.ts";
 import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
 import { followChangedGroup } from "./changed-group.ts";
+import { DefaultTokenFile } from "./default-token-file.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
 
@@ -91,8 +92,8 @@ export interface RunningNode {
   /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
   readonly failed: Promise<never>;
   /**
-   * Reads the files of `Agent.directory` and the certificate files again. Without this call, changed certificates are loaded within
-   * seconds.
+   * Reads the files of `Agent.directory`, `Agent.defaultTokenFile`, and the certificate files again. Without this call, changed
+   * certificates are loaded within seconds.
    */
   reload(): void;
   /** Transfers leadership, completes pending requests, and closes the node. */
@@ -186,6 +187,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
     : undefined;
   if (config.Role === ROLE.client) assertNotMember(fileSystem, config, stored);
   const name = config.Name || hostname();
+  const tokenFile = await DefaultTokenFile.open(config, logger);
   const { tls, renewal } = await openCertificates(config, name, outputs, closers);
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
   const { Role: role, Ports: ports } = config;
@@ -229,9 +231,10 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const scheduler = new TurnScheduler(clock);
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
-  const api = { ...apiOptions(config), openFilesMax: filesMax, audit, tls: tls && (() => tls.current.context) };
+  const credentials = { tls: tls && (() => tls.current.context), defaultToken: () => tokenFile.secret };
+  const api = { ...apiOptions(config), ...credentials, openFilesMax: filesMax, audit };
   const reloadCertificates = (): void => void tls?.reload();
-  const adapters = { scheduler, clock, rng, logger, config, api, closers, reloadCertificates, onLeft };
+  const adapters = { scheduler, clock, rng, logger, config, api, closers, tokenFile, reloadCertificates, onLeft };
   const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
     const { ports } = self.info();
     renewal?.start(renewedNode(node, async () => tls?.reload()));

@@ -56,7 +56,9 @@ export class AttackedCluster implements Target {
       return [`--LogPath=${name}-logs`, `--TimeoutMs=${ELECTION_TIMEOUT_MS}`, ...adapters];
     };
     // The attacker uses loopback, but stands for another machine.
-    const config = { Dns: { udpBytesMax: LIMITS.dnsUdpBytesMax } };
+    const Dns = { udpBytesMax: LIMITS.dnsUdpBytesMax };
+    // In a state of this size, the default quota is exactly `ownerBytesMax`, which the refusals must name.
+    const config = { Dns, State: { bytesMax: 2 * LIMITS.ownerBytesMax } };
     const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB), config);
     try {
       const client = await daemons.add({ Role: "client" });

@@ -45,6 +45,7 @@ export const SAMPLES: {
     { token: token("node:gone", { node: { role: 1, joinedMs: 1 } }), isFirst: false },
   ],
   invitationUse: [{ id: "invitation", token: token("node:a", { rules: [], node: { role: 0, joinedMs: 1 } }) }],
+  stateLimitSet: [{ bytes: 1_000_000_000 }],
   authoritySet: [{ authority: { generation: 1, cert: "certificate", key: "key", bridge: "" } }],
   tokenDelete: [{ ids: ["gone", "node:gone"] }],
   roleDelete: [{ names: ["gone"] }],

@@ -1,4 +1,4 @@
-import { isSafeMethod } from "@dister/types/internal";
+import { CHECK_MARK_HEADER, isSafeMethod } from "@dister/types/internal";
 import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { AllowAddress } from "./address-guard.ts";
 
@@ -21,6 +21,7 @@ export const REDIRECT_STATUSES: readonly number[] = [301, 302, 303, 307, 308];
 const DEFAULT_HEADERS: readonly Header[] = [
   ["accept", "*/*"],
   ["user-agent", "dister-health"],
+  [CHECK_MARK_HEADER, "1"],
 ];
 
 /** Returns the `Host` header to send. If the check defines several, the last counts. */

@@ -24,6 +24,8 @@ import type { Entry } from "./subscription.ts";
  * server, so it is not repeated for each question.
  */
 const REFUSED_MS = 10_000;
+/** The number of denied services that are remembered. */
+const DENIED_NAMES_MAX = 1_000;
 
 interface ClientCatalogParts {
   readonly cache: Cache;
@@ -46,7 +48,7 @@ type Subject = { readonly type: "service" | "node"; readonly name: string } | "a
 interface Catalog {
   readonly state: StateCopy;
   freshness(): Freshness;
-  /** False if a server has denied the node's token the right to read all services. DNS then has no services to answer from. */
+  /** False if a server has denied the node's token the right to read the subject. */
   isPublic(): boolean;
   corrected?(stored: Service): Service;
 }
@@ -60,26 +62,33 @@ interface Refusal {
  * Provides services and machines to the DNS server of a client node, from the subscription of the node's own token. Each name that is
  * asked joins its set. While the fleet is small, the set also has all services and machines, so that DNS can answer even a new name
  * during an outage. A question that no subscription serves is forwarded.
+ *
+ * A token that may read only some services is *narrow*. It follows each service by its exact name, and no machines.
  */
 export class ClientCatalog {
   readonly #parts: ClientCatalogParts;
-  readonly #secret: string | undefined;
+  readonly #currentSecret: () => string | undefined;
+  /** The token to which the refusals belong. */
+  #secret: string | undefined;
   readonly #empty = new StateCopy();
   #members: readonly Member[] = [];
-  /** The last refusal to follow everything, and the last denial of a question. */
+  /** The last refusal to follow everything, and the last refusal of the token itself. */
   #refused: Refusal | undefined;
   #denied: Refusal | undefined;
+  /** The denial that has shown the token to be narrow, and the services that it was denied since. */
+  #narrow: (Refusal & { readonly deniedNames: Set<string> }) | undefined;
 
-  constructor(parts: ClientCatalogParts, secret: string | undefined) {
+  constructor(parts: ClientCatalogParts, secret: () => string | undefined) {
     this.#parts = parts;
-    this.#secret = secret;
+    this.#currentSecret = secret;
     this.followSize();
   }
 
   /** Adds all services and machines to the set, or removes them. Call it after every change of the heartbeat. */
   followSize(): void {
     const { cache, heartbeat, logger } = this.#parts;
-    if (heartbeat.machineCount === undefined) return;
+    this.#followToken();
+    if (heartbeat.machineCount === undefined || this.#counts(this.#narrow)) return;
     if (heartbeat.machineCount > LIMITS.smallClusterMachinesMax && cache.bytesMax > 0) return cache.release();
     if (cache.kept !== undefined || this.#counts(this.#refused)) return;
     cache.keep(this.#secret, (reason) => {
@@ -92,8 +101,10 @@ export class ClientCatalog {
   async catalogOf(subject: Subject, mayRepeat = true): Promise<Catalog> {
     const { cache, reads, heartbeat } = this.#parts;
     if (subject === undefined) return this.#catalog(this.#empty, { isStale: !heartbeat.isFresh });
-    if (this.#counts(this.#denied)) return this.#catalog(this.#empty, { isPublic: false });
-    const target = targetOf(subject);
+    if (this.#followToken()) this.followSize();
+    const isNarrow = this.#counts(this.#narrow);
+    const target = isNarrow ? this.#narrowTargetOf(subject) : targetOf(subject);
+    if (target === undefined || this.#counts(this.#denied)) return this.#catalog(this.#empty, { isPublic: false });
     const { kept } = cache;
     const entry = kept?.state === "loaded" ? kept : (cache.use(this.#secret, target) ?? kept);
     try {
@@ -105,7 +116,8 @@ export class ClientCatalog {
       if (error !== NOT_CACHED) return this.#afterDenial(error);
       // The change to a restored cluster removes the target for which a question is waiting.
       if (mayRepeat && heartbeat.isChangingCluster) return this.catalogOf(subject, false);
-      return heartbeat.following === null ? this.#catalog(this.#empty, { isStale: true }) : this.#forward(subject);
+      if (heartbeat.following === null) return this.#catalog(this.#empty, { isStale: true });
+      return this.#forward(subject, isNarrow);
     }
   }
 
@@ -118,12 +130,43 @@ export class ClientCatalog {
     return this.#members;
   }
 
-  async #forward(subject: NonNullable<Subject>): Promise<Catalog> {
-    const name = subject === "address" ? undefined : subject.name;
+  /** Forgets what was learned with an earlier token. @returns true if the token has changed. */
+  #followToken(): boolean {
+    const secret = this.#currentSecret();
+    if (secret === this.#secret) return false;
+    this.#secret = secret;
+    this.#refused = undefined;
+    this.#denied = undefined;
+    this.#narrow = undefined;
+    this.#parts.cache.release();
+    return true;
+  }
+
+  /** Returns undefined for a subject that a narrow token cannot read. */
+  #narrowTargetOf(subject: NonNullable<Subject>): Target | undefined {
+    if (subject === "address" || subject.type === "node") return undefined;
+    return this.#narrow!.deniedNames.has(subject.name) ? undefined : `service ${subject.name}`;
+  }
+
+  async #forward(subject: NonNullable<Subject>, isNarrow: boolean): Promise<Catalog> {
+    const name = subject === "address" ? "*" : subject.name;
+    const query = isNarrow || subject === "address" ? { service: name } : { named: name };
+    const secret = this.#secret;
+    // Only a change of the rules can give a token more rights, so this refusal needs no time limit.
+    const denial = { untilMs: Number.POSITIVE_INFINITY, minLogId: this.#parts.heartbeat.minLogId };
     try {
-      return this.#catalog(await this.#parts.forwarded.read(this.#secret, name), {});
+      return this.#catalog(await this.#parts.forwarded.read(secret, query), {});
     } catch (error) {
-      return this.#afterDenial(error);
+      if (secret !== this.#secret) return this.catalogOf(subject);
+      // A question can contain a name that no service can have.
+      const isInvalid = isNarrow && isDisterError(error, "DISTER_ERR_INVALID");
+      if (!isInvalid && !isDisterError(error, "DISTER_ERR_DENIED")) return this.#afterDenial(error);
+      if (!this.#counts(this.#narrow)) this.#narrow = { ...denial, deniedNames: new Set() };
+      if (!isNarrow) return this.catalogOf(subject);
+      const { deniedNames } = this.#narrow!;
+      if (deniedNames.size >= DENIED_NAMES_MAX) deniedNames.clear();
+      deniedNames.add(name);
+      return this.#catalog(this.#empty, { isPublic: false });
     }
   }
 

@@ -17,11 +17,10 @@ export class ForwardedCatalogs {
   }
 
   /**
-   * @param name - of services and of a machine, in lower case; undefined for all.
+   * @param target - one service, with `*` for all; or the services and the machine that have a name in lower case.
    * @throws DisterError as {@link Forwarder.send}, and the server's refusal.
    */
-  read(secret: string | undefined, name: string | undefined): Promise<StateCopy> {
-    const target = name === undefined ? { service: "*" } : { named: name };
+  read(secret: string | undefined, target: { service: string } | { named: string }): Promise<StateCopy> {
     const { signal } = new AbortController();
     return this.#reads.read(JSON.stringify([secret, target]), signal, async () => {
       const copy = new StateCopy();

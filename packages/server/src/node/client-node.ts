@@ -31,10 +31,12 @@ import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
 import { Corrections } from "../features/corrections/corrections.ts";
 import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
 import { hostProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
+import { DefaultTokenVerifier } from "../features/tokens/default-token.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
+import type { DefaultToken } from "../transport/caller.ts";
 import { HttpApi } from "../transport/http-api.ts";
 import { checkObserved, clientArguments } from "./node-arguments.ts";
 import type { ClientComponents, ClientSettings } from "./node-components.ts";
@@ -72,10 +74,17 @@ export class ClientNode {
    */
   readonly relay: AdapterRelay;
   /**
-   * Provides the services for DNS. The token is dropped if the connections to the servers have no certificates.
+   * Provides the services for DNS, with the default token or else with the given one. No token is used if the connections to the
+   * servers have no certificates.
    * @internal
    */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
+  /**
+   * Returns the default token, unless the cluster has no tokens, or the connections to the servers have no certificates.
+   * @internal
+   */
+  readonly defaultToken: DefaultToken;
+  readonly #verifier: DefaultTokenVerifier;
   readonly #components: ClientComponents;
   readonly #connections: ServerConnections;
   readonly #servers: Servers;
@@ -153,6 +162,9 @@ export class ClientNode {
       assumedName: (secret) => (isOwnWithoutServer(secret) ? nodeTokenName(self.info().name) : undefined),
     });
     const control = { authorizer, clock, audit, insecure };
+    const { defaultToken, verifier } = clientDefaultToken(components, { heartbeat, forwarder }, settings);
+    this.defaultToken = defaultToken;
+    this.#verifier = verifier;
     const write = agentWrite(() => this.#dispatcher, accounts, settings.agent?.token);
     const { agent, relay } = clientAgent(
       components,
@@ -167,7 +179,7 @@ export class ClientNode {
     const parts = { reads, corrections, forwarder, heartbeat, operations, metrics, self, network, zones, rng, clock };
     const { handlers, forward } = clientHandlers({ ...parts, isOwnWithoutServer });
     this.catalog = (secret) => {
-      const sent = settings.isUnencrypted ? undefined : secret;
+      const sent = () => (settings.isUnencrypted ? undefined : (defaultToken() ?? secret));
       const sources = { cache, reads, forwarded: new ForwardedCatalogs(forwarder), servers: () => this.usableServers };
       this.#catalog = new ClientCatalog({ ...sources, corrections, heartbeat, clock, logger }, sent);
       return this.#catalog;
@@ -184,7 +196,7 @@ export class ClientNode {
       forward: async (call, sent) => forward(call, await withOwnAgent(own, call, sent)),
     });
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
-    this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, settings.api);
+    this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, { ...settings.api, defaultToken });
   }
 
   #makeDiscovery(peers: Peers, options: ClientSettings): Discovery {
@@ -218,6 +230,7 @@ export class ClientNode {
       ...scanProblems(this.servers.length === 0 ? this.discovery.partlyScanned : []),
       ...hostProblems(host, clock.wallMs()),
       ...this.agent.problems,
+      ...this.#verifier.problems,
     ];
   }
 
@@ -341,6 +354,7 @@ export class ClientNode {
       if (this.#stopping) return;
       this.#servers.refresh(this.#heartbeat.leader !== null);
       void this.#servers.reportObstacle();
+      void this.#verifier.refresh();
       this.#saving ??= this.#saveCluster();
       const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
       const restMs = isSettled ? REFRESH_MS : Math.max(SEARCH_MS, this.#heartbeat.retryMs);
@@ -410,6 +424,20 @@ function clientCache(
   });
   const reads: ClientReads = new ClientReads({ cache, tally });
   return { heartbeat, forwarder, cache, reads };
+}
+
+function clientDefaultToken(
+  { clock }: ClientComponents,
+  { heartbeat, forwarder }: { heartbeat: Heartbeat; forwarder: Forwarder },
+  { api, isUnencrypted = false }: ClientSettings,
+): { defaultToken: DefaultToken; verifier: DefaultTokenVerifier } {
+  // Until a server has answered, assume that the cluster has tokens.
+  const secret = () => (heartbeat.hasTokens || heartbeat.ageMs === null ? api.defaultToken?.() : undefined);
+  const rulesOf = async (secret: string) => replyData(await forwarder.read("token.self", {}, { secret })).rules;
+  return {
+    defaultToken: () => (isUnencrypted ? undefined : secret()),
+    verifier: new DefaultTokenVerifier({ secret, rulesOf, heartbeat, isUnencrypted, clock }),
+  };
 }
 
 function clientCorrections(

@@ -142,10 +142,14 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     logger,
   });
   const httpParts = { dispatcher, accounts, scheduler, clock, logger };
-  const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+  // A cluster without tokens refuses every token, and must still let a local caller create the first one.
+  const defaultToken = () => (control.authorizer.isOn ? options.api.defaultToken?.() : undefined);
+  const tokenUse = { authorizer: control.authorizer, defaultToken };
+  const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, { ...options.api, defaultToken });
   const served = { dispatcher, agents, clients, writes, members, subscriptions, propagation };
   const peerHandlers = memberPeerHandlers(components, cluster, served);
-  const backend = new MemberBackend({ ...components, ...cluster, reads, control, writes, propagation, corrections });
+  const backendParts = { reads, control, writes, propagation, corrections, defaultToken };
+  const backend = new MemberBackend({ ...components, ...cluster, ...backendParts });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {
@@ -158,7 +162,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     corrections.stop();
     agents.stop();
   };
-  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, corrections, close };
+  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, corrections, tokenUse, close };
 }
 
 interface PeerHandlerParts {

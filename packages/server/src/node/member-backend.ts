@@ -34,6 +34,7 @@ import type { PropagationTracker } from "../features/watches/propagation.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { Reads } from "../gateway/reads.ts";
 import type { Peers } from "../peers/peers.ts";
+import type { DefaultToken } from "../transport/caller.ts";
 
 /** Minimum time that a wait for callers takes, in milliseconds. It covers callers that use DNS, which acknowledge nothing. */
 const DNS_WAIT_MS = 1_000;
@@ -43,6 +44,7 @@ interface MemberBackendParts {
   readonly state: BackendState & LeaseOwners & Pick<StateReader, "outcome">;
   readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseRenewals }>;
   readonly control: AccessControl;
+  readonly defaultToken: DefaultToken;
   readonly writes: Writes;
   readonly peers: Pick<Peers, "atLeader">;
   readonly reads: Reads;
@@ -89,7 +91,7 @@ export class MemberBackend implements Backend {
 
   isPublic(need: Permission): boolean {
     try {
-      this.#parts.control.authorizer.authorize(undefined, [need]);
+      this.#parts.control.authorizer.authorize(this.#parts.defaultToken(), [need]);
       return true;
     } catch (error) {
       if (isDisterError(error)) return false;
@@ -113,7 +115,10 @@ export class MemberBackend implements Backend {
     const source = new RelayedWrites(this.#parts, auth, caller.attempt);
     return {
       identify: () => auth.identify(),
-      require: (needs) => auth.require(needs),
+      require: (needs) => {
+        if (needs.some(({ right }) => right === "admin")) auth.isAudited = true;
+        return auth.require(needs);
+      },
       allows: (need) => auth.confirm().allows(need, this.#parts.state),
       prefixes: (right) => policyIfAny()?.prefixes(right) ?? [],
       names: (right) => policyIfAny()?.names(right) ?? [],

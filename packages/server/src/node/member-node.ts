@@ -40,6 +40,7 @@ import type { ProblemCollector } from "../features/problems/problem-collector.ts
 import { seenQuorum } from "../features/problems/quorum.ts";
 import { Gateway } from "../gateway/gateway.ts";
 import { Leader } from "../leader/leader.ts";
+import { recordStateLimit } from "../leader/state-limit.ts";
 import { WhileLeader } from "../leader/term.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
 import { Metrics } from "../metrics/metrics.ts";
@@ -199,6 +200,14 @@ export class MemberNode {
    */
   get backend(): Backend {
     return this.#api.backend;
+  }
+
+  /**
+   * Returns the default token, unless the cluster has no tokens.
+   * @internal
+   */
+  get defaultToken(): MemberApi["tokenUse"]["defaultToken"] {
+    return this.#api.tokenUse.defaultToken;
   }
 
   /**
@@ -443,7 +452,10 @@ export class MemberNode {
     const leases = new LeaseRenewals({ peers, clock });
     const shared = { self: self.id, raft, state, scheduler, logger };
     const health = new HealthMonitor({ ...shared, peers, clock, rng }, this.#options.checks);
-    const leading = new WhileLeader(raft, clock, (term) => new Leader(term, { ...shared, gateway, health }));
+    const leading = new WhileLeader(raft, clock, (term) => {
+      recordStateLimit(term, { raft, state, gateway, stateBytesMax: this.#options.gateway?.stateBytesMax });
+      return new Leader(term, { ...shared, gateway, health });
+    });
     const comparison = new StateComparison(
       { self: self.id, raft, state, gateway, peers, isUp, clock, logger },
       (error) => this.#options.onFatal(error),

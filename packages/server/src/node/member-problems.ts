@@ -13,6 +13,7 @@ import {
   scanProblems,
 } from "../features/problems/node-problems.ts";
 import { ProblemCollector } from "../features/problems/problem-collector.ts";
+import { defaultTokenProblems } from "../features/tokens/default-token.ts";
 import type { ClusterParts, MemberApi } from "./member-api.ts";
 import type { MemberSettings, NodeComponents } from "./node-components.ts";
 
@@ -45,6 +46,8 @@ export function memberProblemCollector(
       ...hostProblems(host, clock.wallMs()),
       ...(member.current?.health.problems ?? []),
       ...api().agents.own.problems,
+      // A stale state may lack a new token.
+      ...(member.freshness.isStale ? [] : defaultTokenProblems(api().tokenUse)),
     ];
   };
   const isUp = (id: string): boolean => id === self.id || transport.isUp(id);

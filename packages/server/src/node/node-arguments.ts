@@ -63,6 +63,7 @@ const SHARED_OPTIONS = {
       host: optional(checkString),
       port: optional(checkPort),
       tls: callback,
+      defaultToken: callback,
       hosts: optional(strings),
       origins: optional(strings),
       heapBytes: amount,

@@ -29,7 +29,7 @@ interface AdapterServerParts extends ListenerParts {
   readonly agentOf?: (caller: Caller) => AdapterRequest["joinAgent"];
 }
 
-type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls">;
+type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls" | "defaultToken">;
 
 const checkParts = accepts.having({
   adapter: accepts.methods("handle", "errorReply", "stop"),
@@ -46,6 +46,7 @@ const checkOptions = accepts.having({
   port: checkPort,
   hosts: accepts.arrayOf(checkString),
   tls: accepts.optional(checkFunction),
+  defaultToken: accepts.optional(checkFunction),
 });
 
 /** Serves an adapter on a port of its own, with the limits and the TLS of the API. Web pages have no access. */
@@ -82,7 +83,7 @@ export class AdapterServer {
     const { adapter, refused, agentOf, metrics, clock } = this.#parts;
     const startMs = clock.nowMs();
     const listener = this.#listener;
-    const caller = identifyCaller(request);
+    const caller = identifyCaller(request, listener.defaultToken);
     const account = listener.connections.accountOf(request);
     let isBlocking = false;
     let status: number;

@@ -39,3 +39,12 @@ test.each([
   const auth = new RequestAuth(control, identifyCaller({ socket, headers }), "GET /api/v1/keys");
   expect(await auth.require([])?.catch((error: DisterError) => error.httpStatus)).toBe(status);
 });
+
+test.each([
+  ["a program on loopback gets the default token", { remoteAddress: "::1" }, "default"],
+  ["another machine does not get the default token, which Insecure would admit", { remoteAddress: REMOTE }, undefined],
+  ["another machine with TLS does not get the default token", { remoteAddress: REMOTE, encrypted: true }, undefined],
+])("%s", (_name, connection, secret) => {
+  const socket = Object.defineProperties(new Socket(), Object.getOwnPropertyDescriptors(connection));
+  expect(identifyCaller({ socket, headers: {} }, () => "default").secret).toBe(secret);
+});

@@ -1,12 +1,34 @@
 import type { IncomingMessage } from "node:http";
-import type { Caller } from "@dister/types/internal";
+import { type Caller, CHECK_MARK_HEADER } from "@dister/types/internal";
 import { isLoopback } from "@dister/types/internal/addresses";
+import { isOwnOrigin } from "./origin.ts";
 
 const BEARER = /^bearer +/i;
 const PROXY_HEADERS = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];
 
-/** Returns what a request claims about its caller, and how it has arrived. */
-export function identifyCaller({ socket, headers }: Pick<IncomingMessage, "socket" | "headers">): Caller {
+type Arrival = Pick<IncomingMessage, "socket" | "headers">;
+
+/** Returns the secret of a node's default token, or undefined while none applies. */
+export type DefaultToken = () => string | undefined;
+
+/** Returns what a request claims about its caller, and how it has arrived. A local program without a token gets the default token. */
+export function identifyCaller(request: Arrival, defaultToken?: DefaultToken): Caller {
+  const caller = claimedCaller(request);
+  const secret = caller.secret === undefined ? defaultToken?.() : undefined;
+  return secret !== undefined && isLocalProgram(request) ? { ...caller, secret } : caller;
+}
+
+/**
+ * Whether a program of this machine has sent a request on its own behalf. Proxies, health checks, and web pages of other origins
+ * also arrive over loopback, but someone elsewhere decides what they send.
+ */
+export function isLocalProgram(request: Arrival): boolean {
+  const { socket, headers } = request;
+  if (claimedCaller(request).channel !== "loopback" || CHECK_MARK_HEADER in headers) return false;
+  return headers.origin === undefined || isOwnOrigin(headers.origin, headers.host ?? "", socket);
+}
+
+function claimedCaller({ socket, headers }: Arrival): Caller {
   const address = socket.remoteAddress ?? "";
   const { authorization = "" } = headers;
   // Only the Bearer scheme carries a token. Other schemes are ignored, because they are meant for a proxy.

@@ -55,7 +55,7 @@ export class HttpExchange implements ApiRequest {
     this.operation = operation;
     this.route = route;
     this.query = query;
-    this.caller = identifyCaller(response.req);
+    this.caller = identifyCaller(response.req, listener.defaultToken);
     this.account = listener.connections.accountOf(response.req);
     this.listener = listener;
     this.#request = response.req;

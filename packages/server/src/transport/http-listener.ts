@@ -6,6 +6,7 @@ import type { SecureContext } from "node:tls";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CALLER_GONE } from "../dispatch/request.ts";
+import type { DefaultToken } from "./caller.ts";
 import { REPLY_HEADERS, refuseHeaders } from "./http-errors.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { http } from "./node-http.ts";
@@ -24,6 +25,11 @@ export interface ListenerOptions {
   readonly port: number;
   /** Returns the current certificate. With it, the port also accepts TLS. */
   readonly tls?: (() => SecureContext) | undefined;
+  /**
+   * The token of the programs on this machine that send none.
+   * @internal
+   */
+  readonly defaultToken?: DefaultToken | undefined;
 }
 
 export interface ListenerParts {
@@ -38,6 +44,7 @@ export class HttpListener {
   readonly replies: LargeReplies;
   readonly scheduler: Scheduler;
   readonly connections: OpenConnections;
+  readonly defaultToken: DefaultToken | undefined;
   readonly #options: ListenerOptions;
   /** Accepts connections at a second address, with the socket options of an HTTP server. */
   readonly #loopback = createServer({ allowHalfOpen: true, noDelay: true });
@@ -54,6 +61,7 @@ export class HttpListener {
     const connections = new OpenConnections(parts);
     this.#options = options;
     this.connections = connections;
+    this.defaultToken = options.defaultToken;
     this.scheduler = parts.scheduler;
     this.replies = new LargeReplies(parts);
     this.server = http.createServer(

@@ -83,7 +83,7 @@ function assertOwnSite(headers: IncomingHttpHeaders, url: string): void {
 }
 
 /** True for requests of the console, which has the same origin as the API. */
-function isOwnOrigin(origin: string, host: string, socket: Socket): boolean {
+export function isOwnOrigin(origin: string, host: string, socket: Socket): boolean {
   const scheme = "encrypted" in socket ? "https" : "http";
   return origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`;
 }

@@ -16,6 +16,7 @@ import { CallAccount, type Connection, STALLED_MS } from "../dispatch/call-accou
 import { compiled } from "../dispatch/compiled.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { countValues, parseJson } from "../dispatch/json-text.ts";
+import type { DefaultToken } from "./caller.ts";
 import type { Match, Router } from "./router.ts";
 import { type CallMessage, SocketCall } from "./socket-call.ts";
 import { SocketOutput } from "./socket-output.ts";
@@ -34,6 +35,8 @@ export interface SocketSessionParts {
   readonly router: Router;
   readonly scheduler: Scheduler;
   readonly accounts: Accounts;
+  /** Present if the calls of this socket get the default token while its caller has sent none. */
+  readonly defaultToken?: DefaultToken | undefined;
 }
 
 /**
@@ -99,7 +102,7 @@ export class SocketSession {
   /** Closes the socket unless its caller has authenticated, or needs no token. Called when the time limit for `AUTH` has passed. */
   async expectCaller(): Promise<void> {
     try {
-      if (this.#account === UNKNOWN_CALLER) await this.#parts.dispatcher.identify(this.#caller);
+      if (this.#account === UNKNOWN_CALLER) await this.#parts.dispatcher.identify(this.#nextCaller());
     } catch {
       this.#socket.close(1008, "expected AUTH with a valid token");
     }
@@ -134,7 +137,8 @@ export class SocketSession {
         if (this.#output.isFull) await this.#paused(this.#output.whenWritable());
         while (this.#isWindowFull) await this.#paused(new Promise<void>((resolve) => (this.#working.ended = resolve)));
         if (scheduler.isBusy) await this.#paused(scheduler.next(this.#account));
-        const identifying = text.length > LIMITS.socketAuthBytesMax ? dispatcher.identify(this.#caller) : undefined;
+        const identifying =
+          text.length > LIMITS.socketAuthBytesMax ? dispatcher.identify(this.#nextCaller()) : undefined;
         if (isPending(identifying)) await this.#paused(identifying);
         if (!this.#isEnded) this.#start(parseJson(text, KEYS_BODY), text);
       } catch (error) {
@@ -178,6 +182,12 @@ export class SocketSession {
     this.#socket.terminate();
   }
 
+  /** Returns the caller of the next call. The default token can change while the socket is open. */
+  #nextCaller(): Caller {
+    const secret = this.#caller.secret === undefined ? this.#parts.defaultToken?.() : undefined;
+    return secret === undefined ? this.#caller : { ...this.#caller, secret };
+  }
+
   #paused(waiting: Promise<unknown>): Promise<unknown> {
     this.#socket.pause();
     return waiting;
@@ -216,11 +226,12 @@ export class SocketSession {
     }
     const match = this.#match(message);
     const account = new CallAccount(accounts, this.#connection, message.body === undefined ? chars : 0);
-    const caller = this.#caller;
+    const claimed = this.#caller;
+    const caller = this.#nextCaller();
     const working = this.#working;
     let isWorking = true;
     const leaveWindow = (): void => {
-      if (caller === this.#caller) this.#identified(account.caller);
+      if (claimed === this.#caller) this.#identified(account.caller);
       if (!isWorking) return;
       isWorking = false;
       working.count--;

@@ -3,8 +3,9 @@ import type { Duplex } from "node:stream";
 import { type Clock, DisterError, LIMITS, type Logger, type Timer } from "@dister/types";
 import { SOCKET_PATH, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { type WebSocket, WebSocketServer } from "ws";
-import { identifyCaller } from "./caller.ts";
+import { identifyCaller, isLocalProgram } from "./caller.ts";
 import { rawError } from "./http-errors.ts";
+import type { ListenerOptions } from "./http-listener.ts";
 import type { OpenConnections } from "./open-connections.ts";
 import { allowedOrigin, type OriginOptions } from "./origin.ts";
 import { SOCKET_ROUTE, SocketSession, type SocketSessionParts } from "./socket-session.ts";
@@ -25,10 +26,12 @@ interface SocketParts extends SocketSessionParts {
   readonly logger: Logger;
 }
 
+type SocketOptions = OriginOptions & Pick<ListenerOptions, "defaultToken">;
+
 /** WebSockets with any number of calls and watches at the same time. */
 export class Sockets {
   readonly #parts: SocketParts;
-  readonly #options: OriginOptions;
+  readonly #options: SocketOptions;
   readonly #server = new WebSocketServer({
     noServer: true,
     perMessageDeflate: false,
@@ -43,7 +46,7 @@ export class Sockets {
   #timer: Timer | null = null;
   #isClosed = false;
 
-  constructor(parts: SocketParts, options: OriginOptions) {
+  constructor(parts: SocketParts, options: SocketOptions) {
     this.#parts = parts;
     this.#options = options;
   }
@@ -67,7 +70,8 @@ export class Sockets {
 
   #accept(socket: WebSocket, request: IncomingMessage): void {
     const { logger, clock, connections } = this.#parts;
-    const session = new SocketSession(this.#parts, socket, identifyCaller(request), connections.upgrade(request));
+    const parts = { ...this.#parts, defaultToken: isLocalProgram(request) ? this.#options.defaultToken : undefined };
+    const session = new SocketSession(parts, socket, identifyCaller(request), connections.upgrade(request));
     const authTimer = clock.setTimer(LIMITS.socketAuthMsMax, () => void session.expectCaller());
     countPartialBytes(socket, request.socket, (bytes) => session.countInput(bytes));
     this.#alive.add(socket);

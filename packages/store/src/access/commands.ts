@@ -17,7 +17,7 @@ import {
   stateVersionOf,
   type Token,
 } from "@dister/types/internal";
-import { encode, flag, text } from "../codec/codec.ts";
+import { encode, flag, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
@@ -124,6 +124,16 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
       if (authority.generation <= generation && authority.cert !== cert)
         throw conflict("currentCa", "the CA has been replaced");
       setAccess(state, { ...access, authority });
+      return 1;
+    },
+  },
+  stateLimitSet: {
+    tag: 35,
+    since: 6,
+    codec: struct({ bytes: uint() }),
+    grows: "nothing",
+    apply({ bytes }, { state }) {
+      setAccess(state, { ...getAccess(state), stateBytesMax: bytes });
       return 1;
     },
   },

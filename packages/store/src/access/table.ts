@@ -82,7 +82,13 @@ export const ROLES: Codec<Access["roles"]> = convert(list(ROLE, LIMITS.rolesByte
 export const ACCESS_TABLE: Table<AccessState, AccessRow> = defineTable<AccessState, AccessRow>({
   name: "access",
   tag: 9,
-  codec: struct<AccessRow>({ rulesIndex: uint(), rulesLogId: uint(), roles: ROLES, authority: optional(AUTHORITY) }),
+  codec: struct<AccessRow>({
+    rulesIndex: uint(),
+    rulesLogId: uint(),
+    roles: ROLES,
+    authority: optional(AUTHORITY),
+    stateBytesMax: optional(uint()),
+  }),
   keyOf: () => ONLY_ROW,
   rows: ({ access }) => access,
   restore: setAccess,

@@ -30,6 +30,7 @@ export interface LedgerState {
 export type Tally = Pick<Ledger, "add">;
 
 type Overrides = (owner: string) => Partial<Amounts> | undefined;
+type Defaults = (resource: Resource) => number;
 
 const NOTHING: Amounts = byResource(() => 0);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
@@ -52,11 +53,11 @@ export class Ledger {
   readonly #total = { ...NOTHING };
   /** Returns the resource limits that are configured for an owner (a token name), and that replace the default limits. */
   readonly #overrides: Overrides;
-  /** Returns the number of machines with which the default limits grow. */
-  readonly #machineCount: () => number;
+  /** Returns the default limits, which follow the size of the fleet and of the state. */
+  readonly #defaults: Defaults;
 
-  constructor(overrides: Overrides = () => undefined, machineCount: () => number = () => 0) {
-    this.#machineCount = machineCount;
+  constructor(overrides: Overrides = () => undefined, defaults: Defaults = (resource) => defaultQuota(resource, 0)) {
+    this.#defaults = defaults;
     this.#overrides = overrides;
   }
 
@@ -70,10 +71,7 @@ export class Ledger {
 
   quota(owner: Owner, resource: Resource): number {
     if (owner === undefined) return TOTALS[resource];
-    return Math.min(
-      this.#overrides(owner)?.[resource] ?? defaultQuota(resource, this.#machineCount()),
-      TOTALS[resource],
-    );
+    return Math.min(this.#overrides(owner)?.[resource] ?? this.#defaults(resource), TOTALS[resource]);
   }
 
   /** Whether a token or a role of an owner names a resource in its quota. */

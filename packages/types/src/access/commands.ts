@@ -17,7 +17,9 @@ export type AccessCommand =
    */
   | { readonly type: "invitationUse"; readonly id: string; readonly token: Token }
   /** Replaces the CA. Rejected if the new CA is of an earlier generation, or is a different CA of the same generation. */
-  | { readonly type: "authoritySet"; readonly authority: Authority };
+  | { readonly type: "authoritySet"; readonly authority: Authority }
+  /** Records the leader's `State.bytesMax`, from which the default quota of bytes follows. */
+  | { readonly type: "stateLimitSet"; readonly bytes: number };
 
 /** Removes a limited number of an owner's records. Repeat it until it changes nothing. */
 export interface OwnerRemoveCommand {

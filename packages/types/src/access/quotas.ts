@@ -9,7 +9,7 @@ import { LIMITS } from "../base/limits.ts";
  * @see docs/formats/command.md, "Quotas"
  */
 export const RESOURCES = Object.freeze({
-  // The total is `State.bytesMax`, which is not replicated.
+  // The total is `State.bytesMax`, which each node checks before it proposes a write.
   bytes: {
     what: "bytes of keys, services, leases, and locks",
     atQuota: "refuse",
@@ -70,10 +70,18 @@ export interface StateSizes {
   readonly services: readonly { readonly name: string; readonly count: number; readonly bytes: number }[];
 }
 
-/** Returns the quota of an owner whose tokens and roles name none, in a cluster with this many machines. */
-export function defaultQuota(resource: Resource, machineCount: number): number {
+/** The largest part of the state that an owner gets by default. The rest remains for the cluster and for other owners. */
+export const OWNER_STATE_PART_MAX = 0.75;
+
+/**
+ * Returns the quota of an owner whose tokens and roles name none, in a cluster with this many machines.
+ * @param stateBytesMax - the limit of the whole state, if a leader has recorded it. An owner gets at least half of that.
+ */
+export function defaultQuota(resource: Resource, machineCount: number, stateBytesMax?: number): number {
   const { quota, perMachine = 0 }: { quota: number; perMachine?: number } = RESOURCES[resource];
-  return Math.max(quota, machineCount * perMachine);
+  const ofFleet = Math.max(quota, machineCount * perMachine);
+  if (resource !== "bytes" || stateBytesMax === undefined) return ofFleet;
+  return Math.floor(Math.min(Math.max(ofFleet, stateBytesMax / 2), OWNER_STATE_PART_MAX * stateBytesMax));
 }
 
 /** Returns an object with a value for each resource. */

@@ -139,6 +139,8 @@ export interface Access {
   readonly roles: ReadonlyMap<string, StoredRole>;
   /** The CA of the cluster. Present only if the cluster was created by `dister init`. */
   readonly authority?: Authority;
+  /** The `State.bytesMax` that a leader has recorded last. The default quota of bytes follows it. */
+  readonly stateBytesMax?: number;
 }
 
 export const NO_ACCESS_CONTROL: Access = Object.freeze({

@@ -56,7 +56,11 @@ export const NewTokenSchema = z
     quota: QuotaSchema.exactOptional(),
     ttlMs: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
   })
-  .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
+  // A token with only a quota raises that of its name.
+  .refine(({ rules, roles, quota = {} }) => rules.length + roles.length + Object.keys(quota).length > 0, {
+    path: ["rules"],
+    error: "a rule, or a role",
+  });
 
 /** An error does not quote the input, because a user may have sent the secret instead of the id. */
 export const TokenIdsSchema = z

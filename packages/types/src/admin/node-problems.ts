@@ -78,6 +78,8 @@ export const NODE_PROBLEMS = Object.freeze({
   machineFailing: "info",
   /** The servers refuse the agent of a node, or a client node reaches them and cannot follow their cluster. */
   agent: "warning",
+  /** The default token of a node is revoked, has expired, has the right `admin`, or cannot be sent to the servers. */
+  defaultToken: "warning",
   /** A service file is not in effect. */
   serviceFile: "warning",
   /** The metadata of a machine is not in effect, or a node with `PreferZone` has lost its zone. */

@@ -232,8 +232,8 @@ export const LIMITS = Object.freeze({
 
   /**
    * Default limit on the size of one owner's keys, services, leases, and locks: about 170,000 small keys, or 30,000 instances.
-   * Together with the owner's other limits, it fits into a heap of 256 MB. From 3,072 machines on, it is 16 KiB for each machine,
-   * which is about eight instances. Beyond the limit, the error is `DISTER_ERR_QUOTA`. Resource: `bytes`.
+   * It grows to half of `State.bytesMax`, and to 16 KiB, or about eight instances, for each machine. It never exceeds three
+   * quarters of `State.bytesMax`. Beyond the limit, the error is `DISTER_ERR_QUOTA`. Resource: `bytes`.
    */
   ownerBytesMax: 48 * MIB,
   /**

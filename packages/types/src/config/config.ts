@@ -162,8 +162,13 @@ const AgentSchema = z.strictObject({
     .string()
     .max(200)
     .default("")
-    .describe("Token for what the agent does on its own behalf: its lease, DNS, and its directory; empty: none."),
+    .describe(
+      "Token for what the agent does on its own behalf: its lease, its directory, and DNS of a client node without a default token; empty: none.",
+    ),
   tokenFile: file.describe("File with the `Agent.token`."),
+  defaultTokenFile: file.describe(
+    "File with the token for DNS and for local programs that send none, read at the start and on SIGHUP; empty: the token from `consul acl set-agent-token default`, if any.",
+  ),
   leaseMs: z
     .int()
     .min(1_000)

@@ -6,6 +6,8 @@ const REFUSED_HEADERS = new Set(
 );
 /** Maximum number of headers of one check. */
 export const CHECK_HEADERS_MAX = 20;
+/** Every request of an `http` check has this header, so that a node can tell a check from a program of its machine. */
+export const CHECK_MARK_HEADER = "x-dister-check";
 export const URL_CHARS_MAX = 2_048;
 
 /** True for the HTTP methods that change nothing at their target. The default method, GET, is one of them. */

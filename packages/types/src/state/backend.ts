@@ -126,7 +126,7 @@ export interface Backend {
    * `modifyIndex` of its own. The node may connect to the instances, so call this only for a caller that may read the service.
    */
   corrected?(stored: Service): Service;
-  /** Whether callers without a token have a right. */
+  /** Whether DNS has a right: by the default token of the node or, without one, by the role `anonymous`. */
   isPublic(need: Permission): boolean;
   /**
    * Starts a request. Its token is ignored while the cluster has no tokens.

@@ -21,6 +21,7 @@ import { instanceHealthOf } from "./instance-health.ts";
 import { limitProblems } from "./limit-problems.ts";
 import { NAMES_MAX, namesText } from "./names.ts";
 import { spareVoterProblems, type VoterFacts } from "./quorum.ts";
+import { QUOTAS_ADVICE, quotaAdvice } from "./quota-advice.ts";
 import { zoneProblems } from "./zone-problems.ts";
 
 /** The number of nodes that the description of another cluster names. */
@@ -39,7 +40,7 @@ export interface ClusterFacts extends VoterFacts {
 }
 
 export function clusterProblems(facts: ClusterFacts): Finding[] {
-  const { others, members, isUp, owners } = facts;
+  const { others, members, isUp } = facts;
   const services = facts.services.flatMap((service) => listed(service) ?? []);
   const faults = [
     ...others.map(otherClusterProblem),
@@ -49,7 +50,7 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
     ...awayProblems(facts),
     ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.instances.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
-    ...quotaProblems(owners),
+    ...quotaProblems(facts),
     ...(facts.sizes === undefined ? [] : limitProblems(facts.sizes, facts.stateBytesMax)),
   ];
   return withCauses(faults, worstServiceProblems(services), { ...facts, services });
@@ -121,20 +122,18 @@ function stateProblems({ stateBytes, stateBytesMax }: ClusterFacts): Finding[] {
   return [{ type: "stateFull", title, advice }];
 }
 
-function quotaProblems(owners: readonly OwnerUsage[]): Finding[] {
+function quotaProblems({ owners, stateBytesMax }: ClusterFacts): Finding[] {
   const full = owners.filter((usage) => fullness(usage) >= QUOTA_WARNING_PART);
   const nameOf = ({ owner }: OwnerUsage): string => owner ?? "records without an owner";
-  const advice =
-    "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that, or raise the quota.";
   if (full.length <= NAMES_MAX) {
     return full.map((usage) => {
       const title = `The quota of ${nameOf(usage)} is ${Math.floor(100 * fullness(usage))} % full`;
-      return { type: "quota", title, advice };
+      return { type: "quota", title, advice: quotaAdvice(usage, stateBytesMax) };
     });
   }
   const [count, names] = [full.length, full.slice(0, NAMES_MAX).map(nameOf)];
   const title = `${countText(count, "owner")} use at least ${100 * QUOTA_WARNING_PART} % of a quota: ${namesText(names, count)}`;
-  return [{ type: "quota", count, names, title, advice }];
+  return [{ type: "quota", count, names, title, advice: QUOTAS_ADVICE }];
 }
 
 /** Returns no more problems than the list can show. The leader builds them for each scrape of any member, in one step. */

@@ -35,7 +35,7 @@ describe("the configuration", () => {
       State: { bytesMax: 0 },
       Cache: { bytes: 67_108_864 },
       Backups: { directory: "", everyMs: 86_400_000, keep: 30 },
-      Agent: { token: "", tokenFile: "", leaseMs: 15_000, directory: "" },
+      Agent: { token: "", tokenFile: "", defaultTokenFile: "", leaseMs: 15_000, directory: "" },
       Datacenter: "dc1",
       Consul: { port: 0, host: "127.0.0.1", legacyGet: false },
       Dns: {

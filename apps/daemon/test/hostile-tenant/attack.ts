@@ -56,6 +56,9 @@ export type AttacksByLimit = { readonly [Limit in keyof typeof LIMITS]: Attacks 
 
 export const KIB = 1024;
 export const MIB = 1024 * KIB;
+export const HEAP_MIB = 256;
+/** The largest default of `State.bytesMax` in that heap. It is set, because the refusals must name the quota that follows from it. */
+export const STATE_BYTES: number = (HEAP_MIB / 2) * MIB;
 
 export function times<T>(count: number, create: (at: number) => T): T[] {
   return Array.from({ length: count }, (_, at) => create(at));

@@ -6,11 +6,10 @@ import { reservePorts, until } from "@dister/testing/internal";
 import { LIMITS } from "@dister/types";
 import { DaemonCluster } from "../daemons.ts";
 import { hasEnded, measure, measuredEnv, takePauseMs } from "../measurements.ts";
-import { pairs, sendAll, type Target } from "./attack.ts";
+import { HEAP_MIB, pairs, STATE_BYTES, sendAll, type Target } from "./attack.ts";
 import { Attacker, get, type Ports, post, put, remove } from "./attacker.ts";
 import type { TeamOrder, TeamReport } from "./second-team.ts";
 
-const HEAP_MIB = 256;
 /** A slow machine must not cause an election. The test limits the pauses of the nodes by their CPU time instead. */
 const ELECTION_TIMEOUT_MS = 10_000;
 const SERVERS = 3;
@@ -57,8 +56,7 @@ export class AttackedCluster implements Target {
     };
     // The attacker uses loopback, but stands for another machine.
     const Dns = { udpBytesMax: LIMITS.dnsUdpBytesMax };
-    // In a state of this size, the default quota is exactly `ownerBytesMax`, which the refusals must name.
-    const config = { Dns, State: { bytesMax: 2 * LIMITS.ownerBytesMax } };
+    const config = { Dns, State: { bytesMax: STATE_BYTES } };
     const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB), config);
     try {
       const client = await daemons.add({ Role: "client" });

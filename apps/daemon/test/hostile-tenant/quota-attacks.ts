@@ -16,6 +16,7 @@ import {
   pairs,
   readUntil,
   register,
+  STATE_BYTES,
   sendAll,
   type Target,
   times,
@@ -24,6 +25,7 @@ import { type Answer, API_TRANSPORTS, get, post, put, type Request, remove } fro
 import { despiteDelays } from "./delays.ts";
 
 const HOUR_MS = 3_600_000;
+const QUOTA_BYTES = STATE_BYTES / 2;
 
 async function usedBy({ admin }: Target, name: string, resource: Resource): Promise<number> {
   return (
@@ -62,27 +64,27 @@ const largeInstances = instances(35, () => ({ meta: Object.fromEntries(times(100
 /** The attacks on each resource of a quota. */
 const BY_RESOURCE = {
   bytes: {
-    "small keys": fill(LIMITS.ownerBytesMax, (at) => post("/api/v1/batch/set-keys", pairs(5_000, "", `shop/${at}/`)), {
+    "small keys": fill(QUOTA_BYTES, (at) => post("/api/v1/batch/set-keys", pairs(5_000, "", `shop/${at}/`)), {
       count: 100,
       atOnce: 1,
     }),
-    "large keys": fill(LIMITS.ownerBytesMax, (at) => put(`/api/v1/keys/shop/${at}`, largeValue), {
+    "large keys": fill(QUOTA_BYTES, (at) => put(`/api/v1/keys/shop/${at}`, largeValue), {
       count: 200,
       atOnce: 2,
       consul: put("/v1/kv/shop/more", largeValue),
     }),
-    "small instances": fill(LIMITS.ownerBytesMax, (at) => register(instances(2_000), `shop${at}`), {
+    "small instances": fill(QUOTA_BYTES, (at) => register(instances(2_000), `shop${at}`), {
       count: 100,
       atOnce: 1,
     }),
     "services without instances": fill(
-      LIMITS.ownerBytesMax,
+      QUOTA_BYTES,
       (round) =>
         post(
           "/api/v1/batch/set-services?replace=true",
           times(1_000, (at) => ({ name: `shop${round}-${at}`, slowStartMs: 1_000, instances: [] })),
         ),
-      { count: 100, atOnce: 1 },
+      { count: 200, atOnce: 1 },
     ),
   },
   leases: {
@@ -258,7 +260,7 @@ export const QUOTA_ATTACKS = {
       const isRestarted = await roundRobin(target);
       const services = (round: number) =>
         times(10, (at) => ({ name: `shop${round}-${at}`, instances: instances(200) }));
-      await fill(LIMITS.ownerBytesMax, (round) => post("/api/v1/batch/set-services?replace=true", services(round)), {
+      await fill(QUOTA_BYTES, (round) => post("/api/v1/batch/set-services?replace=true", services(round)), {
         count: 100,
         atOnce: 1,
       })(target);

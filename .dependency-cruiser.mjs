@@ -132,7 +132,7 @@ const LAYERS = {
   "packages/wire": ["codec", "tls", "connection", "peers"],
   "packages/health": ["probes", "scheduler"],
   "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
-  "packages/consul": ["base", "definitions", "files", "calls", "filter", "kv", "services", "outage"],
+  "packages/consul": ["base", "definitions", "files", "calls", "filter", "acl", "kv", "services", "outage"],
   "packages/client": [
     "connection",
     "kv",

@@ -32,11 +32,15 @@ export class Consul {
   readonly ports: { readonly http: number; readonly dns: number };
   readonly #directory = new TestDirectory();
   readonly #agents: Child[] = [];
+  readonly #rootToken: string | undefined;
 
-  /** @param agentFlags - further flags for the client agent. */
-  static async start(agentFlags: readonly string[] = []): Promise<Consul> {
+  /**
+   * @param agentFlags - further flags for the client agent.
+   * @param rootToken - turns on ACLs, which then refuse all that no policy allows.
+   */
+  static async start(agentFlags: readonly string[] = [], rootToken?: string): Promise<Consul> {
     const [http, dns, ...others] = (await reservePorts(6)) as [number, number, ...number[]];
-    const consul = new Consul({ http, dns });
+    const consul = new Consul({ http, dns }, rootToken);
     try {
       await consul.#start(others, agentFlags);
       return consul;
@@ -46,7 +50,8 @@ export class Consul {
     }
   }
 
-  private constructor(ports: Consul["ports"]) {
+  private constructor(ports: Consul["ports"], rootToken: string | undefined) {
+    this.#rootToken = rootToken;
     this.ports = ports;
   }
 
@@ -75,13 +80,19 @@ export class Consul {
   }
 
   #run(name: string, ports: string, flags: readonly string[]): void {
-    const settings = [...SETTINGS, `ports { ${ports}, serf_wan = -1, grpc = -1 }`].map((one) => `-hcl=${one}`);
+    const tokens = `tokens { master = "${this.#rootToken}", agent = "${this.#rootToken}" }`;
+    const acl = this.#rootToken === undefined ? [] : [`acl { enabled = true, default_policy = "deny", ${tokens} }`];
+    const settings = [...SETTINGS, ...acl, `ports { ${ports}, serf_wan = -1, grpc = -1 }`].map((one) => `-hcl=${one}`);
     const common = [`-node=${name}`, `-bind=${HOST}`, `-client=${HOST}`, "-disable-host-node-id", "-log-level=info"];
     this.#agents.push(this.#directory.run([PROGRAM, "agent", ...common, ...settings, ...flags], {}));
   }
 
+  #fetch(url: string, options?: RequestInit): Promise<Response> {
+    return fetch(url, { ...options, headers: { "x-consul-token": this.#rootToken ?? "" } });
+  }
+
   #untilAlive(url: string, count: number): Promise<unknown> {
-    const passing = async () => (await (await fetch(`${url}/v1/health/state/passing`)).json()) as unknown[];
+    const passing = async () => (await (await this.#fetch(`${url}/v1/health/state/passing`)).json()) as unknown[];
     return until(
       async () => (await passing().catch(() => [])).length === count,
       () => this.#agents.map(({ output }) => output.slice(-2_000)).join("\n"),
@@ -91,10 +102,10 @@ export class Consul {
   /** Writes what the anti-entropy of each agent would add to its node at a random time, in the middle of a test. */
   async #completeNodes(): Promise<void> {
     const TaggedAddresses = { lan: HOST, lan_ipv4: HOST, wan: HOST, wan_ipv4: HOST };
-    for (const node of (await (await fetch(`${this.url}/v1/catalog/nodes`)).json()) as Record<string, string>[]) {
+    for (const node of (await (await this.#fetch(`${this.url}/v1/catalog/nodes`)).json()) as Record<string, string>[]) {
       const { ID, Node, Address } = node;
       const body = JSON.stringify({ ID, Node, Address, TaggedAddresses, NodeMeta: { "consul-network-segment": "" } });
-      const response = await fetch(`${this.url}/v1/catalog/register`, { method: "PUT", body });
+      const response = await this.#fetch(`${this.url}/v1/catalog/register`, { method: "PUT", body });
       if (!response.ok) throw new Error(await response.text());
     }
   }

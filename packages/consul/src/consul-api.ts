@@ -10,6 +10,9 @@ import {
   type Effect,
   type HttpAdapter,
 } from "@dister/types/internal";
+import { absentRoute } from "./acl/acl-call.ts";
+import { policyRoutes } from "./acl/policy-routes.ts";
+import { tokenRoutes } from "./acl/token-routes.ts";
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
 import { bodyText, Fields, parseJson } from "./base/fields.ts";
 import { decodedPath, pathOf } from "./base/ids.ts";
@@ -100,6 +103,8 @@ export class ConsulApi implements HttpAdapter {
       healthRoutes,
       briefingRoutes,
       confirmationRoutes,
+      (): Routes => policyRoutes(parts, components.rng),
+      (): Routes => tokenRoutes(parts, components.clock),
       (): Routes => (daemon === undefined ? {} : daemonRoutes(parts, daemon)),
     ]) {
       for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {
@@ -175,7 +180,7 @@ export class ConsulApi implements HttpAdapter {
     const encoded = pathOf(url);
     const rest = encoded.startsWith("/v1/") ? decodedPath(encoded.slice("/v1/".length)) : "";
     const path = this.#handlers.has(rest) ? rest : this.#prefixOf(`${rest}/`);
-    if (rest.startsWith("acl/")) throw new ConsulError(401, "ACL support disabled: use `dister token`");
+    if (path === undefined && rest.startsWith("acl/")) throw absentRoute(rest);
     if (path === undefined) throw new ConsulError(404, unsupported(encoded.slice(0, 200)).message);
     const methods = this.#handlers.get(path)!;
     const handler = methods.get(method);

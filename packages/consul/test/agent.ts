@@ -66,10 +66,13 @@ export class Agent {
       leader: () => MEMBERS[0]!.id,
       freshness: () => ({ ageMs: 0, isStale: false, isBehind: false }),
       sync: async () => undefined,
+      hasStateVersion: async () => true,
+      secretOf: () => undefined,
       isPublic: () => true,
       open: ({ secret }) => ({
         ...rightsOf(store, secret),
         write: (command) => this.write(command),
+        addToken: () => Promise.reject(new Error("only a node can seal a secret")),
         endEarlierAttempts: () => undefined,
         report: async () => undefined,
         end: () => undefined,

@@ -7,7 +7,7 @@ import { type BackendCall, type Permission, RIGHTS, type Right, type Rule, token
 export function rightsOf(
   store: Store,
   secret: string | undefined,
-): Omit<BackendCall, "write" | "endEarlierAttempts" | "report" | "end"> {
+): Omit<BackendCall, "write" | "addToken" | "endEarlierAttempts" | "report" | "end"> {
   const rules = (): readonly Rule[] => {
     const access = store.access();
     if (access.tokens.size === 0) return RIGHTS;
@@ -17,7 +17,7 @@ export function rightsOf(
   };
   const prefixes = (right: Right): string[] => prefixesOf(rules(), right);
   const allows = (need: Permission): boolean => {
-    if (need.right === "lease") return true;
+    if (need.right === "lease" || need.right === "policy") return true;
     const { right, name = "", isPrefix } = need;
     return (
       prefixes(right).some((prefix) => name.startsWith(prefix)) || (!isPrefix && namesOf(rules(), right).includes(name))
@@ -32,6 +32,7 @@ export function rightsOf(
       return undefined;
     },
     allows,
+    policyRules: () => [],
     names: (right) => (hasNoToken() ? [] : namesOf(rules(), right)),
     prefixes: (right) => (hasNoToken() ? [] : prefixes(right)),
   };

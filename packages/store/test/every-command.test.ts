@@ -151,6 +151,27 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   }),
   tokenDelete: fc.record({ ids: few(text) }),
   roleSet: fc.record({ role: fc.record({ name: text, rules }) }),
+  tokenUpdate: fc.record({ id: text, roles: few(text), description: text }),
+  policySet: fc.record({
+    name: text,
+    policy: fc.record({
+      id: text,
+      description: text,
+      datacenters: few(text),
+      text,
+      rules: few(
+        fc.record({
+          resource: fc.constantFrom("key", "service", "node", "acl"),
+          access: fc.constantFrom("read", "write"),
+          name: text,
+          isPrefix: fc.boolean(),
+        }),
+      ),
+    }),
+    isNew: fc.boolean(),
+  }),
+  policyDelete: fc.record({ id: text }),
+  sealingKeySet: fc.record({ key: text, replaces: text }),
   roleDelete: fc.record({ names: few(text) }),
   invitationUse: fc.record({
     id: text,

@@ -21,11 +21,14 @@ export {
   type Authority,
   type Authorization,
   type CertifiedNode,
+  type ConsulPolicy,
+  type ConsulToken,
   FIRST_TOKEN_FILE,
   NO_ACCESS_CONTROL,
   NODE_NAME,
   NODE_ROLE,
   nodeTokenName,
+  type PolicyRule,
   type Rule,
   type StoredRole,
   type StoredRule,
@@ -68,9 +71,13 @@ export {
   leaseNeeds,
   machineNeeds,
   type Permission,
+  POLICY_RESOURCES,
+  type PolicyNeed,
+  type PolicyResource,
   PREFIX_RIGHTS,
   RIGHTS,
   type Right,
+  type RulePermission,
 } from "./base/permission.ts";
 export { REDACTED } from "./base/redacted.ts";
 export type { ApiError, ApiReply, ApiSuccess, Propagation, ReplyMetadata } from "./base/reply.ts";
@@ -227,7 +234,15 @@ export type { DirectoryContent, DirectoryMeta, FileInstance } from "./services/s
 export type { InstanceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
-export type { AccountName, Backend, BackendCall, BackendState, Caller, RelayedAttempt } from "./state/backend.ts";
+export type {
+  AccountName,
+  Backend,
+  BackendCall,
+  BackendState,
+  Caller,
+  ConsulTokenSettings,
+  RelayedAttempt,
+} from "./state/backend.ts";
 export type {
   AdapterRelay,
   AdapterReply,

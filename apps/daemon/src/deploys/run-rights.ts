@@ -20,8 +20,8 @@ import {
   type InstanceSetCommand,
   type ModeChange,
   NEW_LEASE,
-  type Permission,
   type Right,
+  type RulePermission,
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types/internal";
@@ -39,6 +39,9 @@ interface Runner extends RuleHolder {
 const OF_OTHER_RIGHTS: Partial<Record<Command["type"], readonly Right[]>> = {
   tokenAdd: ["admin"],
   tokenDelete: ["admin"],
+  tokenUpdate: ["admin"],
+  policySet: ["admin"],
+  policyDelete: ["admin"],
   roleSet: ["admin"],
   roleDelete: ["admin"],
   authoritySet: ["admin"],
@@ -62,7 +65,7 @@ export class RunRights implements ConfinedRights {
     this.#runner = runner;
   }
 
-  allows(need: Exclude<Permission, { right: "lease" }>, state: State): boolean {
+  allows(need: RulePermission, state: State): boolean {
     const { right, name, isPrefix, instance: id } = need;
     if (name === undefined || isPrefix || id === null) return false;
     if (right === "kv:write") return this.#isTurn(name) || this.#isProgressKey(name) || this.#isOwnReport(name, state);

@@ -43,7 +43,7 @@ import {
   reachableAddresses,
   warnIfNoIpv4,
 } from "../config/listen-rules.ts";
-import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.ts";
+import { openingSecrets, peerCredentials, secretList, withSecretFiles } from "../config/secrets.ts";
 import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.ts";
 import { readServiceFiles } from "../config/service-files.ts";
 import { TlsFiles } from "../config/tls-files.ts";
@@ -313,6 +313,7 @@ function memberOptions(config: Config, api: ApiOptions): Omit<MemberSettings, "a
     checks: checkOptions(config, api.openFilesMax),
     agent: agentOptions(config),
     secrets: { Secret: secretList(config.Secret), ClientSecret: secretList(config.ClientSecret) },
+    formerSecrets: openingSecrets(config),
     gateway: { stateBytesMax: config.State.bytesMax || MEMORY.stateBytes },
   };
 }

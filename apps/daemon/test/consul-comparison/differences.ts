@@ -12,15 +12,20 @@ const LATER = "as in later versions of Consul";
 
 const OUT_OF_SCOPE: Difference[] = [
   {
-    subject:
-      "events, prepared queries, coordinates, configuration entries, intentions, autopilot, `agent/metrics`, ACL routes",
+    subject: "events, prepared queries, coordinates, configuration entries, intentions, autopilot, `agent/metrics`",
     consul: "answered",
-    dister: "404; 401 for ACL routes",
-    reason: "not part of dister, which has its own [tokens](access.md) and `/metrics`",
+    dister: "404",
+    reason: "not part of dister, which has its own `/metrics`",
     lines: [
       /^GET (event|query|connect|coordinate|config|agent\/metrics|operator\/autopilot)\S* \| status \| 200 \| 404$/,
-      /^GET acl\/tokens \| text \|/,
     ],
+  },
+  {
+    subject: "[ACL routes](consul-acl.md) in a cluster without tokens",
+    consul: "401",
+    dister: "401, with a text that names `dister token`",
+    reason: "the first token turns access control on",
+    lines: [/^GET acl\/tokens \| text \|/],
   },
   {
     subject: "service mesh",

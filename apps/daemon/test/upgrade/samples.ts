@@ -1,5 +1,5 @@
 import type { Command } from "@dister/types";
-import type { InstanceConfig, Token } from "@dister/types/internal";
+import type { ConsulPolicy, InstanceConfig, Token } from "@dister/types/internal";
 
 /** Encrypts the secrets of checks in the saved backups. */
 export const SECRET = "the secret of the saved backups";
@@ -12,6 +12,12 @@ const YEAR_2100_MS = 4_102_444_800_000;
 const token = (name: string, more: Partial<Token> = {}): Token => {
   return { id: name, hash: "0".repeat(64), name, rules: ["admin"], roles: [], expiresMs: 0, ...more };
 };
+
+const policy = (id: string): ConsulPolicy => {
+  const rules = [{ resource: "key", access: "read", name: "a/", isPrefix: true } as const];
+  return { id, description: "d", datacenters: ["dc1"], text: 'key_prefix "a/" { policy = "read" }', rules };
+};
+const OF_CONSUL = { description: "", isLocal: true, createdMs: 1, createIndex: 0, sealed: "sealed" };
 
 const instance = (id: string, more: Partial<InstanceConfig> = {}): InstanceConfig => {
   return { id, host: "127.0.0.1", port: 1, weight: 100, checks: [{ type: "tcp" }], ...more };
@@ -43,6 +49,7 @@ export const SAMPLES: {
     { token: token("gone", { expiresMs: YEAR_2100_MS }), isFirst: false },
     { token: token("invitation", { rules: [], node: { role: 0, joinedMs: 0 } }), isFirst: false },
     { token: token("node:gone", { node: { role: 1, joinedMs: 1 } }), isFirst: false },
+    { token: token("consul", { rules: [], consul: OF_CONSUL }), isFirst: false },
   ],
   invitationUse: [{ id: "invitation", token: token("node:a", { rules: [], node: { role: 0, joinedMs: 1 } }) }],
   stateLimitSet: [{ bytes: 1_000_000_000 }],
@@ -110,6 +117,10 @@ export const SAMPLES: {
   timersStart: [{ kind: "leases" }],
   leaseRenew: [{ leases: [ENDED_LEASE] }],
   leaseEnd: [{ leases: [ENDED_LEASE], isExpiry: false }],
+  sealingKeySet: [{ key: "sealed key", replaces: "" }],
+  policySet: ["reader", "gone"].map((name) => ({ name, policy: policy(name), isNew: true })),
+  tokenUpdate: [{ id: "consul", roles: ["reader", "gone"], description: "a reader" }],
+  policyDelete: [{ id: "gone" }],
   ownerRemove: [{ owner: "root", keys: ["given up"] }],
   digest: [{}],
 };

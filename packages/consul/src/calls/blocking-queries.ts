@@ -76,13 +76,13 @@ export class BlockingQueries {
     const asked = (): string => question(request.url, parameters);
     const isCached = (): boolean =>
       query.sources !== undefined &&
-      request.hasSmallBody?.(bodyKeyOf(asked(), new VisibleNames(access, query.right), query.sources())) === true;
+      request.hasSmallBody?.(bodyKeyOf(asked(), new VisibleNames(access, query), query.sources())) === true;
     let index: number;
     let visible: VisibleNames;
     for (;;) {
       if (!query.isSmall?.(isCached)) await request.turn();
       // This throws if the token has been revoked.
-      visible = new VisibleNames(access, query.right);
+      visible = new VisibleNames(access, query);
       // The content of a list depends on the caller's rights, so a change of the rules raises its index too.
       const rulesIndex = query.needs === undefined ? backend.state.access().rulesIndex : 0;
       // Never return less than the client's index while waiting, because clients treat any different index as a change.
@@ -157,8 +157,8 @@ function question(url: string, parameters: URLSearchParams): string {
   return `${pathOf(url)}?${new URLSearchParams(rest).toString()}`;
 }
 
-function bodyKeyOf(asked: string, { prefixes, names }: VisibleNames, sources: BodyKey["sources"]): BodyKey {
-  return { name: JSON.stringify([asked, prefixes, names]), sources };
+function bodyKeyOf(asked: string, { prefixes, names, nodes }: VisibleNames, sources: BodyKey["sources"]): BodyKey {
+  return { name: JSON.stringify([asked, prefixes, names, nodes]), sources };
 }
 
 function optionsOf(parameters: URLSearchParams) {

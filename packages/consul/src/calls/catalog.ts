@@ -1,3 +1,4 @@
+import { describePolicyRule } from "@dister/model/access";
 import {
   type CatalogNode,
   CatalogNodes,
@@ -13,6 +14,7 @@ import { ConsulError, nameTaken } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
 import type { ConsulCall } from "./call.ts";
+import { instanceReadNeed } from "./policy-needs.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its Consul service id, or by the id of one of its checks. */
@@ -70,8 +72,18 @@ export class Catalog {
   /**
    * Returns the name in dister under which a service is registered. The name is lowercased, unless the service already exists
    * with another spelling, or the caller can write only the given spelling.
+   * @throws DisterError `DISTER_ERR_DENIED` if the policies of the caller do not allow this spelling.
    */
   registeredName(name: string, access: BackendCall): string {
+    if (!access.allows({ right: "policy", resource: "service", access: "write", name })) {
+      const need = describePolicyRule({
+        resource: "service",
+        access: "write",
+        name: name.slice(0, 200),
+        isPrefix: false,
+      });
+      throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need });
+    }
     const folded = foldedName(name);
     const mayWrite = (one: string): boolean => access.allows({ right: "service:write", name: one });
     const stored = this.storedName(name);
@@ -222,9 +234,7 @@ export function entriesIn(services: readonly Service[], has: (entry: Entry) => b
 /** Returns the entries that the caller can write or, if there are none, the entries that it can read. */
 function visible(entries: readonly Entry[], access: BackendCall): Entry[] {
   const own = entries.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
-  return own.length > 0
-    ? own
-    : entries.filter(({ service }) => access.allows({ right: "service:read", name: service.name }));
+  return own.length > 0 ? own : entries.filter(({ service }) => access.allows(instanceReadNeed(service.name)));
 }
 
 function nodeKey(name: string): string {

@@ -1,19 +1,17 @@
 import type { WaitTarget } from "@dister/model/watches";
-import type { AdapterReply, Backend, BodyKey, Permission, Right } from "@dister/types/internal";
+import type { AdapterReply, Backend, BodyKey, Permission } from "@dister/types/internal";
 import type { ConsulCall } from "./call.ts";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { OwnResults } from "./own-results.ts";
 import type { Sessions } from "./sessions.ts";
 import { type Topic, topicKey } from "./topics.ts";
-import type { VisibleNames } from "./visible-names.ts";
+import type { ListRights, VisibleNames } from "./visible-names.ts";
 
 /** A read that can wait for a change of its result. */
-export interface Query {
+export interface Query extends ListRights {
   /** The permissions without which the read is refused. Absent for a list, which is filtered instead. */
   readonly needs?: readonly Permission[];
-  /** The right that a caller needs for a key or service to see it in the result. */
-  readonly right: Right;
   /** What a blocking query waits for: a key, a prefix, or a topic. */
   readonly target: WaitTarget & { readonly type: "key" | "prefix" | "topic" };
   /**

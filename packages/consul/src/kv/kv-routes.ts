@@ -82,6 +82,7 @@ function keyQuery({ name, query }: ConsulCall, { backend, indexes }: RouteParts)
 function prefixQuery({ name: prefix, query }: ConsulCall, { backend: { state }, indexes }: RouteParts): Query {
   return {
     right: "kv:read",
+    within: prefix,
     target: { type: "prefix", name: prefix },
     index: (visible) => {
       const [first, second] = visible.below(prefix);

@@ -40,6 +40,7 @@ function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
   const isPrefix = verb === "get-tree" || verb === "delete-tree";
   return [
     ...VERBS[verb].map((right) => ({ right, name, isPrefix })),
+    ...(verb === "check-not-exists" ? [{ right: "policy", resource: "key", access: "write", name } as const] : []),
     ...(usesSession ? leaseNeeds(leaseIdOf(session)) : []),
   ];
 }

@@ -25,8 +25,10 @@ export function sessionRoutes(parts: RouteParts): Routes {
   const query = (topic: Topic, leases: () => Lease[], needs?: Permission[]): Query => ({
     ...(needs && { needs }),
     right: "observe",
+    orPolicy: "session",
     ...waitsFor(topic, parts),
-    reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
+    reply: (visible) =>
+      jsonList(leases(), (lease) => (needs || visible.has(sessions.nodeOf(lease)) ? [viewSession(lease, parts)] : [])),
   });
   return {
     "PUT session/create": async (call) => {

@@ -4,6 +4,7 @@
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
 import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types/internal";
 import { type CheckSource, sourceOf } from "../calls/own-results.ts";
+import { agentReadNeed, nodeWrite, orPolicy } from "../calls/policy-needs.ts";
 import { json, type RouteParts, type Routes } from "../calls/route.ts";
 import { type Entry, SERF_CHECK } from "../definitions/checks.ts";
 import { viewSelf } from "../services/status-routes.ts";
@@ -17,6 +18,10 @@ export interface Rights {
   readonly prefixes: Readonly<Partial<Record<Right, readonly string[]>>>;
   /** The rules for exactly one name. They include those that the token of a node got when the node was invited. */
   readonly exactRules?: readonly string[] | undefined;
+  /** The prefixes for which the token has `service:write` among the names below `consul.`. Default: those of `prefixes`. */
+  readonly reservedWrites?: readonly string[] | undefined;
+  /** False if the policies of the token do not let it read `agent/self`. */
+  readonly readsAgent?: boolean | undefined;
   /** True if the token can drain the machine of the client node. */
   readonly ownsMachine: boolean;
 }
@@ -66,7 +71,10 @@ export function briefingRoutes(parts: RouteParts): Routes {
         token: token && { name: token.name, expiresMs: token.expiresMs },
         prefixes: Object.fromEntries(granted),
         exactRules: [...(token?.node ? token.rules : []), ...named],
-        ownsMachine: isValid && machineNeeds(node().name).every((need) => access.allows(need)),
+        reservedWrites: access.prefixes("service:write", "reserved"),
+        readsAgent: token === undefined || access.allows(agentReadNeed(node().name)),
+        ownsMachine:
+          isValid && orPolicy(machineNeeds(node().name), nodeWrite(node().name)).every((need) => access.allows(need)),
       };
       const isAgent = rights.ownsMachine && access.allows({ right: "agent", name: node().name.toLowerCase() });
       if (!isAgent || !query.has("inventory")) return json({ rights });
@@ -76,10 +84,12 @@ export function briefingRoutes(parts: RouteParts): Routes {
   };
 }
 
-export function hasRight({ prefixes, exactRules }: Rights, right: Right, name = ""): boolean {
+export function hasRight({ prefixes, exactRules, reservedWrites }: Rights, right: Right, name = ""): boolean {
   if (exactRules?.includes(`${right} ${name}`.trim())) return true;
   const needed = right === "service:read" && name === NODE_CHECKS_SERVICE ? NODES_SCOPE : name;
-  return prefixes[right]?.some((prefix) => needed.startsWith(prefix)) ?? false;
+  const isReserved = right === "service:write" && name.startsWith(NODES_SCOPE);
+  const granted = (isReserved ? reservedWrites : undefined) ?? prefixes[right] ?? [];
+  return granted.some((prefix) => needed.startsWith(prefix));
 }
 
 /**

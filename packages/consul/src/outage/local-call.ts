@@ -135,6 +135,7 @@ export class LocalCall {
       return healthReply({ by, name: id, query }, instances);
     }
     if (route === "service/") return json(view(this.#service(id, "service:read")));
+    if (this.#rights.readsAgent === false) throw denied("a policy that reads this agent");
     return json({ ...self, Stats: { ...self.Stats, consul: { ...self.Stats.consul, leader_addr: "" } } });
   }
 
@@ -237,7 +238,8 @@ export class LocalCall {
    */
   #entryOf(draft: Draft): Entry {
     const service = draft.validated();
-    for (const need of registrationNeeds([service])) if (need.right !== "lease") this.#require(need.right, need.name);
+    for (const need of registrationNeeds([service]))
+      if (need.right !== "lease" && need.right !== "policy") this.#require(need.right, need.name);
     const config = service.instances[0]!;
     const ids = checkIdsOf({ instance: config });
     const times = { statusChangedAtMs: 0, sinceMs: 0 };

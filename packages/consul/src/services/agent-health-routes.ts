@@ -1,6 +1,7 @@
 import type { AdapterReply } from "@dister/types/internal";
 import type { ConsulCall } from "../calls/call.ts";
 import { sourceOf } from "../calls/own-results.ts";
+import { instanceReadNeed } from "../calls/policy-needs.ts";
 import type { RouteParts, Routes } from "../calls/route.ts";
 import type { Entry } from "../definitions/checks.ts";
 import { type HealthRequest, healthReply } from "./instance-health.ts";
@@ -26,7 +27,7 @@ async function answer(by: HealthRequest["by"], call: ConsulCall, parts: RoutePar
       ? [catalog.find({ kind: "service", id: name, node: node.name }, access) ?? []].flat()
       : catalog.atNode(name, node.name);
   const service = entries[0]?.service.name ?? (by === "name" ? name : undefined);
-  if (service !== undefined) await access.require([{ right: "service:read", name: service }]);
+  if (service !== undefined) await access.require([instanceReadNeed(service)]);
 
   const views = new CheckViews(catalog.nodes);
   const checksOf = (entry: Entry) =>

@@ -1,10 +1,11 @@
-import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model/consul-catalog";
+import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
 import { type AdapterReply, checksOf } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog, Lookup } from "../calls/catalog.ts";
+import { instanceReadNeed } from "../calls/policy-needs.ts";
 import { booleanOf, EMPTY, json, jsonFields, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "../definitions/check-definition.ts";
@@ -114,8 +115,8 @@ function readRoutes(parts: RouteParts): Routes {
   const own = async (call: ConsulCall) => {
     await sync(parts);
     const node = call.node();
-    const visible = new VisibleNames(call.access, "service:read");
-    return [catalog.ofNode(node.name, visible), visible.has(NODES_SCOPE) ? [node] : []] as const;
+    const visible = new VisibleNames(call.access, { right: "service:read", orPolicy: "service" });
+    return [catalog.ofNode(node.name, visible), visible.hasNode(node.name) ? [node] : []] as const;
   };
   return {
     "GET agent/services": async (call) => {
@@ -128,7 +129,7 @@ function readRoutes(parts: RouteParts): Routes {
     "GET agent/service/": async (call) => {
       await sync(parts);
       const entry = found(catalog, "service", call);
-      await call.access.require([{ right: "service:read", name: entry.service.name }]);
+      await call.access.require([instanceReadNeed(entry.service.name)]);
       return json(view(entry));
     },
     "GET agent/checks": async (call) => {

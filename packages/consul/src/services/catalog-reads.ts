@@ -1,4 +1,4 @@
-import { NODES_SCOPE, type Nodes } from "@dister/model/consul-catalog";
+import type { Nodes } from "@dister/model/consul-catalog";
 import { serviceNameOf } from "../base/ids.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import { entriesOf } from "../calls/catalog.ts";
@@ -56,6 +56,7 @@ function tagsByService(call: ConsulCall, parts: RouteParts): Query {
   const filter = new Filter(call, SELECTORS.catalogService);
   return {
     ...catalogQuery({ route: "catalog/services", name: "" }, parts),
+    orPolicy: "service",
     reply: (visible) => {
       const services = catalog.services(visible);
       const readsNodes = call.query.has("filter") || call.query.has("node-meta");
@@ -101,7 +102,8 @@ function nodeServices(call: ConsulCall, parts: RouteParts, form: "object" | "lis
         yield* registered;
       }
       const [first] = entries();
-      const listed = visible.has(NODES_SCOPE) ? catalog.nodes.get(call.name) : undefined;
+      const named = catalog.nodes.get(call.name);
+      const listed = named && visible.hasNode(named.name) ? named : undefined;
       const node = first ? catalog.nodes.nodeOf(first.instance) : listed;
       if (node === undefined) return json(null);
       const start = `{"Node":${JSON.stringify(viewNode(node, catalog.datacenter))},"Services":`;

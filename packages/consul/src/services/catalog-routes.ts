@@ -7,6 +7,7 @@ import { serviceIdOf } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog } from "../calls/catalog.ts";
+import { nodeWrite, orPolicy } from "../calls/policy-needs.ts";
 import { json, type RouteParts, type Routes } from "../calls/route.ts";
 import { checksIn, fixedCheckOf } from "../definitions/check-definition.ts";
 import { SERF_CHECK } from "../definitions/checks.ts";
@@ -36,10 +37,10 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
       const id = fields.text(`${kind}ID`);
       if (id === undefined) {
         const known = catalog.nodes.get(node);
-        await access.require(nodeNeeds(known));
+        await access.require(nodeNeeds(node, known));
         await registrar.remove(access, [...catalog.ofNode(node)].concat(known?.checks ?? []));
         if (known?.machine === undefined) return;
-        await access.require(nodeNeeds(known));
+        await access.require(nodeNeeds(node, known));
         await access.write({ type: "machineDelete", name: node });
         return;
       }
@@ -55,14 +56,21 @@ function isLive(node: CatalogNode | undefined): boolean {
   return (node?.member ?? node?.machine?.agent) !== undefined;
 }
 
-function nodeNeeds(node: CatalogNode | undefined): Permission[] {
-  return isLive(node) ? machineNeeds(node!.name) : [{ right: "service:write", name: NODES_SCOPE }];
+/** @param name - as the request spells it. */
+function nodeNeeds(name: string, node: CatalogNode | undefined): Permission[] {
+  return orPolicy(
+    isLive(node) ? machineNeeds(node!.name) : [{ right: "service:write", name: NODES_SCOPE }],
+    nodeWrite(name),
+  );
 }
 
 /** Returns the node that a `catalog/register` names, and the change to its record unless the request leaves the node alone. */
 function registeredNode(fields: Fields, name: string, catalog: Catalog): { node: CatalogNode; change?: NodeChange } {
   const known = catalog.nodes.get(name);
-  if (known && (fields.flag("SkipNodeUpdate") || (isLive(known) && !fields.value("NodeMeta")))) return { node: known };
+  if (known && fields.flag("SkipNodeUpdate")) return { node: known };
+  // Consul would replace the record of this node, so it requires a rule for the node.
+  if (known && isLive(known) && !fields.value("NodeMeta"))
+    return { node: known, change: { needs: [{ right: "policy", ...nodeWrite(name) }], command: undefined } };
   const address = isLive(known) ? known!.address : (fields.text("Address") ?? "");
   if (address === "") throw new ConsulError(400, "Must provide address if SkipNodeUpdate is not set");
   const node = { name, ...known, address };
@@ -70,7 +78,7 @@ function registeredNode(fields: Fields, name: string, catalog: Catalog): { node:
   const { meta, consul } = known?.machine ?? {};
   const isSame = known?.address === address && isDeepStrictEqual([meta, consul], [described.meta, described.consul]);
   const command = isSame ? undefined : ({ type: "machineSet", ...described } as const);
-  return { node, change: { needs: nodeNeeds(known), command } };
+  return { node, change: { needs: nodeNeeds(name, known), command } };
 }
 
 /**

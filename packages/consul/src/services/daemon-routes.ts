@@ -9,6 +9,7 @@ import { isLoopback } from "@dister/types/internal/addresses";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import type { ConsulCall } from "../calls/call.ts";
+import { agentWrite, orPolicy } from "../calls/policy-needs.ts";
 import { EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
 
 /**
@@ -33,14 +34,14 @@ export interface Daemon {
 export function daemonRoutes({ backend, catalog }: RouteParts, daemon: Daemon): Routes {
   return {
     "PUT agent/reload": async ({ access, node }) => {
-      await access.require(machineNeeds(node().name));
+      await access.require(orPolicy(machineNeeds(node().name), agentWrite(node().name)));
       if (node().member !== undefined) daemon.reload();
       return EMPTY;
     },
     "PUT agent/token/": async (call) => {
       // The caller may have created the token a moment ago, at another node.
       await backend.sync("linearizable");
-      await call.access.require([{ right: "admin" }]);
+      await call.access.require([{ right: "admin" }, { right: "policy", ...agentWrite(call.node().name) }]);
       if (!DEFAULT_TOKEN_NAMES.includes(call.name)) {
         const instead = "only the token default can be set. The node's own token is in Agent.tokenFile";
         throw unsupported(`The agent token ${JSON.stringify(call.name.slice(0, 100))}`, instead);
@@ -56,14 +57,14 @@ export function daemonRoutes({ backend, catalog }: RouteParts, daemon: Daemon): 
       // A remote caller needs `operate`. A token with an unrestricted `agent` right can be on every machine, and must not stop
       // servers from there.
       const isRemote = member !== undefined && !isLoopback(call.address);
-      await call.access.require(isRemote ? [{ right: "operate" }] : machineNeeds(name));
+      await call.access.require(orPolicy(isRemote ? [{ right: "operate" }] : machineNeeds(name), agentWrite(name)));
       if (member !== undefined) await daemon.leave(() => removeOwnMachine(backend, call));
       else if (call.query.has("agent-stopped")) await removeOwnMachine(backend, call);
       return EMPTY;
     },
     "PUT agent/force-leave/": async ({ access, name }) => {
       await backend.sync("linearizable");
-      await access.require(machineNeeds(name));
+      await access.require(orPolicy(machineNeeds(name), { resource: "operator", access: "write", name: "" }));
       const { member, machine } = catalog.nodes.get(name) ?? {};
       if (member !== undefined)
         throw new ConsulError(400, `${name} is a member. Remove it with: ${commandLine("node rm", name)}`);

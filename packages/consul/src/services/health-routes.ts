@@ -1,4 +1,4 @@
-import { NODES_SCOPE, type Nodes } from "@dister/model/consul-catalog";
+import type { Nodes } from "@dister/model/consul-catalog";
 import { ConsulError } from "../base/errors.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import { entriesIn } from "../calls/catalog.ts";
@@ -41,7 +41,7 @@ export function healthRoutes(parts: RouteParts): Routes {
       ...catalogQuery({ route: "health/node", name: call.name.toLowerCase() }, parts),
       reply: checks(call, (visible) => {
         const nodes = catalog.nodes.frozen([call.name]);
-        const listed = visible.has(NODES_SCOPE) ? nodes.all() : [];
+        const listed = nodes.all().filter(({ name }) => visible.hasNode(name));
         return { groups: [{ entries: catalog.ofNode(call.name, visible), listed }], nodes };
       }),
     }),

@@ -15,6 +15,7 @@ import {
 import { serviceIdOf } from "../base/ids.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import type { Lookup } from "../calls/catalog.ts";
+import { nodeWrite, orPolicy } from "../calls/policy-needs.ts";
 import type { RouteParts } from "../calls/route.ts";
 import { allCheckIdsOf, type CheckStatus, type Entry } from "../definitions/checks.ts";
 import { Draft } from "../definitions/draft.ts";
@@ -116,7 +117,7 @@ export class Registrar {
   /** Drains the machine at which a call has arrived. @param reason - undefined ends the drain. */
   async setNodeMaintenance({ access, node, joinAgent }: ConsulCall, reason: string | undefined): Promise<void> {
     const { name, member } = node();
-    await access.require(machineNeeds(name));
+    await access.require(orPolicy(machineNeeds(name), nodeWrite(name)));
     await joinAgent();
     const change =
       reason === undefined ? ({ mode: "active" } as const) : ({ mode: "draining", reason: oneLine(reason) } as const);

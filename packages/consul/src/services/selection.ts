@@ -1,4 +1,4 @@
-import { type CatalogNode, type FrozenNodes, NODES_SCOPE, type Nodes, nodeNameOf } from "@dister/model/consul-catalog";
+import { type CatalogNode, type FrozenNodes, type Nodes, nodeNameOf } from "@dister/model/consul-catalog";
 import type { Service } from "@dister/types";
 import type { BodyKey } from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
@@ -102,7 +102,7 @@ function nodesOf(service: Service, { backend, catalog, indexes }: RouteParts): F
 
 /** Returns the nodes that the caller can list and that match the parameter `node-meta`. */
 export function selectedNodes({ query }: ConsulCall, nodes: FrozenNodes, visible: VisibleNames): CatalogNode[] {
-  return visible.has(NODES_SCOPE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
+  return nodes.all().filter((node) => visible.hasNode(node.name) && hasMeta(node, query));
 }
 
 function hasMeta({ machine }: CatalogNode, query: URLSearchParams): boolean {

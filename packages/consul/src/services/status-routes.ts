@@ -1,8 +1,9 @@
-import { type CatalogNode, NODES_SCOPE } from "@dister/model/consul-catalog";
+import type { CatalogNode } from "@dister/model/consul-catalog";
 import { isAway } from "@dister/model/services";
 import { type Member, ROLE } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { NS_PER_MS } from "../base/duration.ts";
+import { agentReadNeed } from "../calls/policy-needs.ts";
 import { json, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";
 import { SESSION_TTL_MS } from "../kv/session-routes.ts";
@@ -27,12 +28,16 @@ export function statusRoutes(parts: RouteParts): Routes {
       ),
     "GET catalog/datacenters": async () => json([catalog.datacenter]),
     "GET agent/members": async ({ access, query }) => {
-      const nodes = new VisibleNames(access, "service:read").has(NODES_SCOPE) ? catalog.nodes.allFrozen().all() : [];
+      const visible = new VisibleNames(access, { right: "service:read" });
+      const nodes = catalog.nodes
+        .allFrozen()
+        .all()
+        .filter(({ name }) => visible.hasNode(name));
       const isListed = query.has("wan") ? isServer : hasAgent;
       return jsonList(nodes, (node) => (isListed(node) ? [viewMember(node, parts)] : []));
     },
     "GET operator/raft/configuration": async ({ access }) => {
-      await access.require([{ right: "observe" }]);
+      await access.require([{ right: "observe", orPolicy: { resource: "operator", access: "read", name: "" } }]);
       const Servers = backend.members().map((member) => ({
         ID: nodeIdOf({ member }),
         Node: member.name,
@@ -43,7 +48,10 @@ export function statusRoutes(parts: RouteParts): Routes {
       }));
       return json({ Servers, Index: 0 });
     },
-    "GET agent/self": async ({ node }) => json(viewSelf(node(), parts)),
+    "GET agent/self": async ({ access, node }) => {
+      await access.require([agentReadNeed(node().name)]);
+      return json(viewSelf(node(), parts));
+    },
   };
 }
 

@@ -1,4 +1,12 @@
-import { type Access, type Authorization, nodeTokenName, type Rule, type Token } from "@dister/types/internal";
+import {
+  type Access,
+  type Authorization,
+  nodeTokenName,
+  type PolicyRule,
+  type Rule,
+  type Token,
+} from "@dister/types/internal";
+import { translatedRules } from "./policies.ts";
 import { writtenRules } from "./stored-rules.ts";
 
 export function isExpired({ expiresMs }: Pick<Token, "expiresMs">, wallMs: number): boolean {
@@ -17,7 +25,17 @@ export function grantsRights({ rules, roles }: Pick<Token, "rules" | "roles">): 
 
 /** The rules of a token as users write them, including those of its roles. */
 export function rulesOf(token: Pick<Token, "rules" | "roles" | "node">, access: Pick<Access, "roles">): Rule[] {
-  return [token, ...token.roles.flatMap((name) => access.roles.get(name) ?? [])].flatMap(writtenRules);
+  return [...plainRulesOf(token, access), ...translatedRules(policyRulesOf(token, access))];
+}
+
+/** As {@link rulesOf}, but without those that come from policies of Consul. */
+export function plainRulesOf(token: Pick<Token, "rules" | "roles" | "node">, access: Pick<Access, "roles">): Rule[] {
+  const roles = token.roles.flatMap((name) => access.roles.get(name) ?? []);
+  return [token, ...roles.filter(({ consul }) => consul === undefined)].flatMap(writtenRules);
+}
+
+export function policyRulesOf(token: Pick<Token, "roles">, access: Pick<Access, "roles">): PolicyRule[] {
+  return token.roles.flatMap((name) => access.roles.get(name)?.consul?.rules ?? []);
 }
 
 /**

@@ -1,8 +1,25 @@
 /** What a token grants, and under which id its requests are stored. */
 
-export { grantsRights, isExpired, nodeOfToken, rulesOf, storedRequestId } from "./access.ts";
+export {
+  grantsRights,
+  isExpired,
+  nodeOfToken,
+  plainRulesOf,
+  policyRulesOf,
+  rulesOf,
+  storedRequestId,
+} from "./access.ts";
 export { heirOf } from "./heirs.ts";
 export { localNodeKeyPath } from "./local-node-key.ts";
+export {
+  coversAll,
+  describePolicyRule,
+  findLimit,
+  isReservedName,
+  POLICIES_VERSION,
+  policiesAllow,
+  translatedRules,
+} from "./policies.ts";
 export {
   type OpenRequest,
   opaqueRequestId,

@@ -3,13 +3,10 @@
 
 import { type Member, ROLE, type Service, type ServiceInstance, type StateReader } from "@dister/types";
 import type { InstanceChange, InstanceSpec, PublicMachine } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "../access/policies.ts";
 import { compareText } from "../collections/compare-text.ts";
 
-/** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
-export const NODE_CHECKS_SERVICE = "consul.checks";
-
-/** The name for which a caller needs `service:read` to list Consul's nodes, and `service:write` to register external ones. */
-export const NODES_SCOPE = "consul.";
+export { NODE_CHECKS_SERVICE, NODES_SCOPE };
 
 /**
  * The name of the service that lists the cluster's servers, as in Consul. This service is computed and not stored. If someone

@@ -1,7 +1,7 @@
 // A rule such as `run shop` names an application. A node stores such rules, but the program that starts the node defines them.
 
 import type { Command, StateReader } from "@dister/types";
-import type { Permission, Right, Rule } from "@dister/types/internal";
+import type { Right, Rule, RulePermission } from "@dister/types/internal";
 
 /** What the rules that name an application allow. Without this part, they allow nothing. All members must have the same one. */
 export interface ApplicationRules {
@@ -30,10 +30,7 @@ export interface RuleHolder {
  * request, which are only names. `confine` then examines each command that the caller writes, so it covers every API.
  */
 export interface ConfinedRights {
-  allows(
-    need: Exclude<Permission, { right: "lease" }>,
-    state: Pick<StateReader, "lease" | "appliedLogId" | "instance">,
-  ): boolean;
+  allows(need: RulePermission, state: Pick<StateReader, "lease" | "appliedLogId" | "instance">): boolean;
   /** Whether {@link confine} needs a state that includes every acknowledged write. */
   dependsOnState(command: Command): boolean;
   /** Returns the command to write in place of the given one. @throws DisterError if the command is refused. */

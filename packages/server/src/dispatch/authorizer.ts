@@ -1,4 +1,4 @@
-import { grantsRights, isExpired, namesOf } from "@dister/model/access";
+import { describePolicyRule, grantsRights, isExpired, namesOf } from "@dister/model/access";
 import { type Clock, DisterError, type StateReader } from "@dister/types";
 import {
   type Access,
@@ -125,7 +125,11 @@ export class MemberAuthorizer implements Authorizer {
     if (missing === undefined) return policy;
     const caller = describeCaller(token);
     const limit = token?.node && missing.right === "service:write" ? NODE_LIMIT : exactNameAdvice(missing, policy);
-    const details = { caller, need: describe(missing) + limit, ...(token === undefined && { isAnonymous: true }) };
+    const details = {
+      caller,
+      need: describe(missing, policy) + limit,
+      ...(token === undefined && { isAnonymous: true }),
+    };
     throw new DisterError("DISTER_ERR_DENIED", details, { cause: missing });
   }
 
@@ -159,17 +163,19 @@ function invalidToken(got: keyof typeof TOKEN_PROBLEMS): DisterError {
 
 /** Says what to write, if the caller has a rule for an exact name that would be enough as a prefix. */
 function exactNameAdvice(need: Permission, { rules }: Policy): string {
-  if (need.right === "lease") return "";
+  if (need.right === "lease" || need.right === "policy") return "";
   const name = namesOf(rules, need.right).find((exact) => need.name?.startsWith(exact));
   if (name === undefined) return "";
   const rule = `${need.right} ${name}`;
   return `. Its rule '${rule}' is for exactly that name; for all names that begin with it, write '${rule}*'`;
 }
 
-function describe(need: Permission): string {
+function describe(need: Permission, { isOfPolicies }: Policy): string {
+  if (need.right === "policy") return describePolicyRule({ ...need, isPrefix: false });
   if (need.right === "lease") {
     return need.id === undefined ? "kv:write or service:write" : `the ownership of lease ${need.id}`;
   }
+  if (isOfPolicies && need.orPolicy !== undefined) return describePolicyRule({ ...need.orPolicy, isPrefix: false });
   if (need.right === "checks")
     return "the right checks, for a script, a loopback address, or another address than that of the instance";
   if (!PREFIX_RIGHTS.some((right) => right === need.right)) return `the right ${need.right}`;

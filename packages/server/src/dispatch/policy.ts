@@ -1,4 +1,16 @@
-import { namesOf, nodeOfToken, prefixesOf, rulesOf, writtenRules } from "@dister/model/access";
+import {
+  coversAll,
+  isReservedName,
+  namesOf,
+  nodeOfToken,
+  plainRulesOf,
+  policiesAllow,
+  policyRulesOf,
+  prefixesOf,
+  rulesOf,
+  writtenRules,
+} from "@dister/model/access";
+import { NODES_SCOPE } from "@dister/model/consul-catalog";
 import { isOfAgent } from "@dister/model/services";
 import { type LeaseId, logIdIndex, type StateReader } from "@dister/types";
 import {
@@ -7,9 +19,11 @@ import {
   APPLICATION_RIGHTS,
   type Authorization,
   type Permission,
+  type PolicyRule,
   RIGHTS,
   type Right,
   type Rule,
+  type RulePermission,
   type Token,
 } from "@dister/types/internal";
 import type { ApplicationRules, ConfinedRights } from "./application-rules.ts";
@@ -24,11 +38,19 @@ export class Policy {
   readonly token: Token | undefined;
   /** The rules of the token, including the rules of its roles. */
   readonly rules: readonly Rule[];
+  /** The rules of those roles that are policies of Consul. {@link rules} includes their translation. */
+  readonly policyRules: readonly PolicyRule[];
+  /** True for a caller that has no rights but those of policies. It is refused whatever Consul would refuse. */
+  readonly isOfPolicies: boolean;
   readonly authorization: Authorization;
   /** If present, each command of the caller must pass through these rights. */
   readonly confined: ConfinedRights | undefined;
   /** For each right, the name prefixes for which it is granted. */
   readonly #prefixes = new Map<Right, readonly string[]>();
+  /** As `#prefixes`, for reserved names. Empty if the caller has no policy, so that there is no difference. */
+  readonly #reservedPrefixes = new Map<Right, readonly string[]>();
+  /** Whether the caller may use the leases of others. */
+  readonly #usesAllLeases: boolean;
   /** For each right, the whole names for which it is granted. */
   readonly #names = new Map<Right, readonly string[]>();
   readonly #applicationRules: ApplicationRules | undefined;
@@ -59,6 +81,17 @@ export class Policy {
       this.#prefixes.set(right, prefixesOf([...rules, ...implied], right));
       this.#names.set(right, applicationRules?.grantedNames(rules, right) ?? namesOf(rules, right));
     }
+    this.policyRules = token === undefined ? [] : policyRulesOf(token, access);
+    const hasPolicy =
+      token?.consul !== undefined || token?.roles.some((name) => access.roles.get(name)?.consul) === true;
+    const plain = hasPolicy ? plainRulesOf(token!, access) : rules;
+    this.isOfPolicies = hasPolicy && plain.length === 0;
+    for (const right of hasPolicy ? RIGHTS : []) {
+      const named = rules.filter((rule) => isReservedName(right, rule.slice(right.length + 1)));
+      this.#reservedPrefixes.set(right, prefixesOf([...plain, ...implied, ...named], right));
+    }
+    this.#usesAllLeases =
+      this.#has("admin") && (plain.includes("admin") || coversAll(this.policyRules, "session", "write"));
     this.confined = applicationRules?.confinedRights({
       rules,
       owner: token?.name ?? ANONYMOUS,
@@ -84,7 +117,8 @@ export class Policy {
   }
 
   allows(need: Permission, leases: LeaseOwners): boolean {
-    if (need.right !== "lease" && need.or !== undefined && this.#has(need.or)) return true;
+    if (need.right === "policy") return !this.isOfPolicies || policiesAllow(this.policyRules, need);
+    if (need.right !== "lease" && this.#hasAlternative(need)) return true;
     if (this.#node !== undefined) return this.#allowsNode(this.#node, need, leases);
     if (need.right !== "lease") {
       if (this.#has(need.right, need.name, need.isPrefix)) return true;
@@ -92,7 +126,7 @@ export class Policy {
     }
     const canCreate = this.#hasAny("kv:write") || this.#hasAny("service:write") || this.confined !== undefined;
     if (need.id === undefined) return canCreate;
-    if (this.#has("admin")) return true;
+    if (this.#usesAllLeases) return true;
     const lease = leases.lease(need.id);
     // An unknown lease with an old id has ended for good, so access is harmless. A future id may still go to another owner.
     if (lease === undefined) return canCreate && logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
@@ -109,8 +143,9 @@ export class Policy {
     );
   }
 
-  prefixes(right: Right): readonly string[] {
-    return this.#prefixes.get(right) ?? [];
+  /** @param area - see `BackendCall.prefixes`. */
+  prefixes(right: Right, area?: "reserved"): readonly string[] {
+    return (area && this.#reservedPrefixes.get(right)) ?? this.#prefixes.get(right) ?? [];
   }
 
   names(right: Right): readonly string[] {
@@ -121,7 +156,7 @@ export class Policy {
    * True if a token that was issued to a node grants the permission `need`. In addition, the state machine lets such a token
    * change only the node's own instances (`confinement.ts` in the package `store`).
    */
-  #allowsNode(node: string, need: Permission, state: LeaseOwners): boolean {
+  #allowsNode(node: string, need: Exclude<Permission, { right: "policy" }>, state: LeaseOwners): boolean {
     if (need.right === "lease") {
       if (need.id === undefined) return this.rules.some((rule) => /^(?:kv|service):write/.test(rule));
       const lease = state.lease(need.id);
@@ -136,14 +171,29 @@ export class Policy {
     return this.token!.rules.some((rule) => rule === exact) || this.#has(right, name, need.isPrefix);
   }
 
+  #hasAlternative({ or, orPolicy }: RulePermission): boolean {
+    if (or !== undefined && this.#has(or)) return true;
+    return orPolicy !== undefined && policiesAllow(this.policyRules, orPolicy);
+  }
+
   /** @param isPrefix - true if the right is needed for all names that begin with `name`. */
   #has(right: Right, name = "", isPrefix = false): boolean {
+    if (this.#reservedPrefixes.size > 0 && !this.#reachesReserved(right, name, isPrefix)) return false;
     if (right === "kv:write" && !isPrefix && this.#applicationRules?.isProtectedKey(name))
       return (
         this.#namedWrites.includes(name) || this.prefixes(right).some((prefix) => prefix === "" || prefix === name)
       );
     if (this.prefixes(right).some((prefix) => name.startsWith(prefix))) return true;
     return !isPrefix && this.names(right).includes(name);
+  }
+
+  /** False if a name is reserved, or a prefix includes reserved names, and only a wider prefix from a policy covers them. */
+  #reachesReserved(right: Right, name: string, isPrefix: boolean): boolean {
+    // A prefix of services includes the reserved ones, while a prefix of keys leaves them out.
+    const includesNodes = (isPrefix || name === "") && NODES_SCOPE.startsWith(name);
+    const needed = includesNodes && isReservedName(right, NODES_SCOPE) ? NODES_SCOPE : name;
+    if (!isReservedName(right, needed) || (!isPrefix && this.names(right).includes(needed))) return true;
+    return this.prefixes(right, "reserved").some((prefix) => needed.startsWith(prefix));
   }
 
   #hasAny(right: Right): boolean {

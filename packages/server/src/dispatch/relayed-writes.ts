@@ -1,6 +1,6 @@
 import { parseRequestId, storedRequestId } from "@dister/model/access";
 import { type Command, type CommandOutcome, isDisterError, type LogId, type StateReader } from "@dister/types";
-import type { RelayedAttempt } from "@dister/types/internal";
+import type { Permission, RelayedAttempt } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { LeaseOwners } from "./policy.ts";
@@ -11,6 +11,7 @@ import type { WriteSource, Writes } from "./writes.ts";
 /** A command without effect, which only takes a request id. Its fingerprint makes the write that had this id fail. */
 const FENCE: Command = { type: "txn", compare: [], then: [], else: [] };
 const FENCE_FINGERPRINT = 1;
+const WRITERS: readonly Permission[] = [{ right: "lease" }, { right: "admin" }];
 
 interface RelayedWritesParts {
   readonly writes: Writes;
@@ -50,8 +51,9 @@ export class RelayedWrites implements WriteSource {
   endEarlier(): Promise<CommandOutcome | undefined> | undefined {
     const earlier = this.#attempt?.ids?.earlier ?? [];
     if (earlier.length === 0) return undefined;
-    // A token that can write neither keys nor services must not add to the log.
-    if (!this.auth.confirm().allows({ right: "lease" }, this.#parts.state)) return undefined;
+    // A token that can write neither keys, nor services, nor tokens must not add to the log.
+    const policy = this.auth.confirm();
+    if (!WRITERS.some((need) => policy.allows(need, this.#parts.state))) return undefined;
     return Promise.all(earlier.map((id) => this.#end(id))).then((outcomes) => outcomes.flat().at(-1));
   }
 

@@ -186,7 +186,8 @@ export class RequestAuth {
 }
 
 function isRead({ right }: Permission): boolean {
-  return right === "kv:read" || right === "service:read";
+  // Whatever writes also needs a right of ours.
+  return right === "kv:read" || right === "service:read" || right === "policy";
 }
 
 function nameOf(need: Permission): string | undefined {

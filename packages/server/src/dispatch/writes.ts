@@ -7,6 +7,9 @@ import type { HasStateVersion } from "../gateway/state-version.ts";
 import type { RequestAuth } from "./request-auth.ts";
 import { withoutFieldsOfVersion6 } from "./version-5-commands.ts";
 
+/** An attempt fails only because a change of the rules has succeeded. Terraform makes ten of them at once. */
+const ATTEMPTS_MAX = 20;
+
 /** The request on whose behalf a command is written, such as a `Call`. */
 export interface WriteSource {
   readonly auth: RequestAuth;
@@ -35,7 +38,7 @@ export class Writes {
 
   /**
    * Writes a command if the caller still has the rights that its request has required. If the access rules change before the
-   * command is applied, this checks the rights again, and retries once.
+   * command is applied, this checks the rights again, and retries.
    * @param source - absent for a write of the node itself, which needs no rights.
    * @throws DisterError as {@link Gateway.write}: every error except `DISTER_ERR_UNKNOWN_OUTCOME` guarantees that nothing was written.
    */
@@ -44,15 +47,15 @@ export class Writes {
     const isTooEarly = commandStateVersion(given) === 6 && !(await hasStateVersion(6));
     const command = isTooEarly ? withoutFieldsOfVersion6(given) : given;
     if (source === undefined) return member.services.gateway.write(locate(command, ""));
-    let outcome: CommandOutcome;
-    try {
-      outcome = await this.#attempt(command, source);
-    } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_RULES_CHANGED")) throw error;
-      outcome = await this.#attempt(command, source);
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const outcome = await this.#attempt(command, source);
+        source.logId = outcome.logId;
+        return outcome;
+      } catch (error) {
+        if (!isDisterError(error, "DISTER_ERR_RULES_CHANGED") || attempt === ATTEMPTS_MAX) throw error;
+      }
     }
-    source.logId = outcome.logId;
-    return outcome;
   }
 
   /** As {@link write}, but returns the usual reply of a write: its log id and the number of changes. */

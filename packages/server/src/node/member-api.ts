@@ -39,6 +39,7 @@ import { Subscriptions } from "../features/subscriptions/subscriptions.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
 import { nodeTokenHandlers } from "../features/tokens/node-handlers.ts";
 import { leaveHandler, removeNodes } from "../features/tokens/node-removal.ts";
+import { SealedSecrets } from "../features/tokens/sealed-secrets.ts";
 import { subscriberHandlers, watchHandlers } from "../features/watches/handlers.ts";
 import { MemberWatches } from "../features/watches/member-watches.ts";
 import { PropagationTracker } from "../features/watches/propagation.ts";
@@ -99,6 +100,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
+  const former = options.formerSecrets ?? [];
+  const sealed = new SealedSecrets({ state, writes, rng, clock, logger }, { current: secrets.Secret, former });
   const { requiresTokens } = options.api;
   const { group } = identity.current;
   const serviceReads = memberServiceReads(state, reads);
@@ -148,7 +151,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, { ...options.api, defaultToken });
   const served = { dispatcher, agents, clients, writes, members, subscriptions, propagation };
   const peerHandlers = memberPeerHandlers(components, cluster, served);
-  const backendParts = { reads, control, writes, propagation, corrections, defaultToken };
+  const backendParts = { reads, control, writes, propagation, corrections, defaultToken, sealed, hasStateVersion };
   const backend = new MemberBackend({ ...components, ...cluster, ...backendParts });
 
   /** Ends all waits, and completes the other requests. */
@@ -162,7 +165,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     corrections.stop();
     agents.stop();
   };
-  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, corrections, tokenUse, close };
+  const features = { agents, backups, sealed, clients, corrections };
+  return { dispatcher, http, peerHandlers, backend, writes, tokenUse, close, ...features };
 }
 
 interface PeerHandlerParts {

@@ -1,5 +1,8 @@
+import { translatedRules } from "@dister/model/access";
 import {
   type Clock,
+  type Command,
+  type CommandOutcome,
   DisterError,
   isDisterError,
   type Lease,
@@ -20,6 +23,7 @@ import {
   type InstanceName,
   NO_MEMBERSHIP,
   type Permission,
+  type Token,
 } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { LeaseOwners, Policy } from "../dispatch/policy.ts";
@@ -30,9 +34,12 @@ import type { Writes } from "../dispatch/writes.ts";
 import type { Corrections } from "../features/corrections/corrections.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
+import { recordToken } from "../features/tokens/handlers.ts";
+import type { SealedSecrets } from "../features/tokens/sealed-secrets.ts";
 import type { PropagationTracker } from "../features/watches/propagation.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { Reads } from "../gateway/reads.ts";
+import type { HasStateVersion } from "../gateway/state-version.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { DefaultToken } from "../transport/caller.ts";
 
@@ -50,6 +57,8 @@ interface MemberBackendParts {
   readonly reads: Reads;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
   readonly corrections: Pick<Corrections, "corrected">;
+  readonly sealed: Pick<SealedSecrets, "newToken" | "secretOf">;
+  readonly hasStateVersion: HasStateVersion;
   readonly clock: Clock;
 }
 
@@ -89,6 +98,14 @@ export class MemberBackend implements Backend {
     return this.#parts.corrections.corrected(stored);
   }
 
+  hasStateVersion(version: number): Promise<boolean> {
+    return this.#parts.hasStateVersion(version);
+  }
+
+  secretOf(token: Token): string | undefined {
+    return this.#parts.sealed.secretOf(token);
+  }
+
   isPublic(need: Permission): boolean {
     try {
       this.#parts.control.authorizer.authorize(this.#parts.defaultToken(), [need]);
@@ -113,6 +130,11 @@ export class MemberBackend implements Backend {
       }
     };
     const source = new RelayedWrites(this.#parts, auth, caller.attempt);
+    const write = (command: Command): Promise<CommandOutcome> => {
+      auth.isAudited = true;
+      recordGrants(auth, command);
+      return source.write(command);
+    };
     return {
       identify: () => auth.identify(),
       require: (needs) => {
@@ -120,11 +142,14 @@ export class MemberBackend implements Backend {
         return auth.require(needs);
       },
       allows: (need) => auth.confirm().allows(need, this.#parts.state),
-      prefixes: (right) => policyIfAny()?.prefixes(right) ?? [],
+      prefixes: (right, area) => policyIfAny()?.prefixes(right, area) ?? [],
+      policyRules: () => policyIfAny()?.policyRules ?? [],
       names: (right) => policyIfAny()?.names(right) ?? [],
-      write: (command) => {
-        auth.isAudited = true;
-        return source.write(command);
+      write,
+      addToken: async (settings) => {
+        const token = await this.#parts.sealed.newToken(settings);
+        await write({ type: "tokenAdd", token, isFirst: false });
+        return token;
       },
       endEarlierAttempts: () => source.endEarlier(),
       report: async (reports) => {
@@ -144,6 +169,15 @@ export class MemberBackend implements Backend {
     const options = { waitMs, minWaitMs: DNS_WAIT_MS, signal: new AbortController().signal };
     await this.#parts.propagation.waitUntilAcknowledged({ logId: removed.logId, changes }, options);
   }
+}
+
+/** Adds to the audit trail what a command grants. */
+function recordGrants(auth: RequestAuth, command: Command): void {
+  if (command.type === "tokenAdd") recordToken(auth, command.token);
+  if (command.type === "tokenUpdate") auth.grants = { rules: [], roles: command.roles };
+  if (command.type !== "policySet") return;
+  auth.changed = [command.name];
+  auth.grants = { rules: translatedRules(command.policy.rules) };
 }
 
 /** A caller whose token is ignored while the cluster has none. This is a class, because a literal with a getter is slow to create. */

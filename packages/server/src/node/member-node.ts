@@ -461,7 +461,7 @@ export class MemberNode {
       (error) => this.#options.onFatal(error),
     );
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
-    const tasks = [membership, health, comparison, leading];
+    const tasks = [membership, health, comparison, leading, this.#api.sealed];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
     this.#member.enter({ raft, membership, isUp, fleetReason, gateway, health, leases, leading, settled, tasks });
     for (const task of tasks) task.start();

@@ -129,6 +129,7 @@ const checkMemberOptions = accepts.fields<MemberNodeOptions>({
     accepts.fields<GatewayOptions>({ holdMs: duration, stateVersionOf: callback, stateBytesMax: amount }),
   ),
   secrets: optional(accepts.fields<GroupSecrets>({ Secret: strings, ClientSecret: strings })),
+  formerSecrets: optional(strings),
   onFatal: checkFunction,
 });
 

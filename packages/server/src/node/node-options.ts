@@ -103,6 +103,8 @@ export interface MemberNodeOptions extends NodeOptions {
    * backups contain them in plain text.
    */
   readonly secrets?: GroupSecrets | undefined;
+  /** Further keys, which only open what was encrypted with an earlier `Secret`. */
+  readonly formerSecrets?: readonly string[] | undefined;
   /**
    * Defines the rules that name an application. Without it, they allow nothing.
    * @internal

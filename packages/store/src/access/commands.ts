@@ -4,9 +4,8 @@ import {
   isExpired,
   isStoredExact,
   nodeOfToken,
-  rulesOf,
+  POLICIES_VERSION,
 } from "@dister/model/access";
-import { compareText } from "@dister/model/collections";
 import { LIMITS, ROLE } from "@dister/types";
 import {
   type Access,
@@ -22,7 +21,9 @@ import { list, optional, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
 import { assertRevision, REVISIONS_VERSION, type Revised, revisionOf } from "../core/revisions.ts";
+import { assertAdminRemains, assertNoLimit, assertRolesExist, assertSize, isLastingAdmin } from "./conditions.ts";
 import { type NamesState, nameConflict } from "./node-names.ts";
+import { POLICY_COMMANDS } from "./policy-commands.ts";
 import { REMOVED_NODES_VERSION } from "./removed-nodes.ts";
 import {
   type AccessState,
@@ -45,7 +46,7 @@ export const REUSABLE_BYTES_MAX: number = 0.75 * LIMITS.tokensBytesMax;
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
   tokenAdd: {
     tag: 11,
-    since: ({ token }) => versionOfRules(token),
+    since: ({ token }) => (token.consul === undefined ? versionOfRules(token) : POLICIES_VERSION),
     codec: struct({ token: TOKEN, isFirst: flag }),
     grows: "nothing",
     apply({ token, isFirst }, context) {
@@ -53,7 +54,8 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
       if (tokens.get(token.id) !== undefined) return 0;
       if (isFirst && tokens.size > 0) throw conflict("noTokens", "the cluster already has tokens");
       assertFreeName(invitedName(token), token, context);
-      changeTokens(context, { added: [token] });
+      const stamp = token.consul && { consul: { ...token.consul, createIndex: context.state.applied.index } };
+      changeTokens(context, { added: [{ ...token, ...stamp }] });
       return 1;
     },
   },
@@ -72,13 +74,19 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     tag: 13,
     since: ({ role }) => (role.revision === undefined ? versionOfRules(role) : REVISIONS_VERSION),
     codec: struct({
-      role: struct<StoredRole & { revision?: string }>({ ...ROLE_FIELDS, revision: optional(text(1, 20)) }),
+      role: struct<Omit<StoredRole, "consul"> & { revision?: string }>({
+        ...ROLE_FIELDS,
+        revision: optional(text(1, 20)),
+      }),
     }),
     grows: "nothing",
-    apply({ role: { revision, ...role } }, context) {
+    apply({ role: { revision, ...given } }, context) {
       const { roles } = getAccess(context.state);
+      const role = withPolicyOf(roles.get(given.name), given);
       if (revision !== undefined) assertRevision(revision, revised(role.name, roles.get(role.name)), role);
-      setRoles(context, new Map(roles).set(role.name, role));
+      const changed = new Map(roles).set(role.name, role);
+      assertNoLimit(context.state.tokens.withRole(role.name), { roles: changed }, context.wallMs);
+      setRoles(context, changed);
       return 1;
     },
   },
@@ -95,6 +103,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   invitationUse: {
     tag: 21,
+    since: ({ token }) => (token.consul === undefined ? 1 : POLICIES_VERSION),
     codec: struct({ id: TOKEN_ID, token: TOKEN }),
     grows: "nothing",
     apply({ id, token }, context) {
@@ -137,7 +146,17 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
       return 1;
     },
   },
+  ...POLICY_COMMANDS,
 };
+
+/** A policy stays one, because the same rules would grant more in a plain role, and its text would no longer be true. */
+function withPolicyOf(stored: StoredRole | undefined, given: StoredRole): StoredRole {
+  if (stored?.consul === undefined) return given;
+  if (new Set(given.rules).symmetricDifference(new Set(stored.rules)).size === 0)
+    return { ...given, rules: stored.rules, consul: stored.consul };
+  const reason = `the role ${given.name} is a policy of Consul, so only its quota can be changed here. Change its rules with consul acl policy update`;
+  throw conflict("policy", reason);
+}
 
 function rememberIfClientNode({ state }: Context, token: Token): void {
   const name = nodeOfToken(token);
@@ -172,11 +191,15 @@ export function authorizedCaller(state: AccessState, given: Authorization, wallM
  * Adds and deletes tokens.
  * @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`.
  */
-function changeTokens({ state }: Context, { added = [], deleted = [] }: { added?: Token[]; deleted?: Token[] }): void {
+function changeTokens(
+  { state, wallMs }: Context,
+  { added = [], deleted = [] }: { added?: Token[]; deleted?: Token[] },
+): void {
   const { tokens } = state;
   const access = getAccess(state);
   const turnsOn = tokens.size === 0;
   assertRolesExist(added, access);
+  assertNoLimit(added, access, wallMs);
   if (turnsOn || deleted.some((token) => isLastingAdmin(token, access))) {
     const keepsAdmin = tokens.lastingAdmins(access.roles).some((token) => !deleted.includes(token));
     assertAdminRemains(keepsAdmin || added.some((token) => isLastingAdmin(token, access)));
@@ -205,32 +228,6 @@ function setRoles({ state }: Context, roles: Access["roles"]): void {
   if (tokens.size > 0) assertAdminRemains(!tokens.lastingAdmins(roles).next().done);
   assertSize("roles", encode(ROLES, roles).length, LIMITS.rolesBytesMax);
   setAccess(state, { ...getAccess(state), roles, rulesIndex: state.applied.index, rulesLogId: state.appliedLogId });
-}
-
-function assertRolesExist(tokens: readonly Token[], { roles }: Pick<Access, "roles">): void {
-  const isMissing = (role: string): boolean => !roles.has(role);
-  // Sorted, because the outcome names a token, and the order of tokens depends on when a member has loaded its state.
-  const [token] = tokens.filter((one) => one.roles.some(isMissing)).sort((a, b) => compareText(a.id, b.id));
-  if (token === undefined) return;
-  const role = token.roles.find(isMissing)!;
-  throw conflict("roleExists", `token '${token.name}' requires the role '${role}' to exist`, { role });
-}
-
-/**
- * At least one admin token must never expire, because an expiry needs no command and so could not be refused. This rule also keeps
- * access control from being turned off.
- */
-function assertAdminRemains(hasLastingAdmin: boolean): void {
-  if (hasLastingAdmin) return;
-  throw conflict("adminRemains", "one token must keep the right admin and never expire");
-}
-
-function isLastingAdmin(token: Token, access: Pick<Access, "roles">): boolean {
-  return token.expiresMs === 0 && rulesOf(token, access).includes("admin");
-}
-
-function assertSize(field: string, bytes: number, allowed: number): void {
-  if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field, bytes, allowed });
 }
 
 function assertFreeName(name: string | undefined, invitation: Token, context: ApplyContext<NamesState>): void {

@@ -4,7 +4,11 @@ import {
   type Amounts,
   type Authority,
   byResource,
+  type ConsulPolicy,
+  type ConsulToken,
   NO_ACCESS_CONTROL,
+  POLICY_RESOURCES,
+  type PolicyRule,
   type StoredRole,
   type StoredRule,
   type Token,
@@ -38,6 +42,26 @@ const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<StoredRule>, LIMITS.
 
 const QUOTA = optional(struct<Partial<Amounts>>(byResource(() => optional(uint()))));
 
+export const DESCRIPTION: Codec<string> = text(0, LIMITS.consulBodyBytesMax);
+export const POLICY_ID: Codec<string> = text(1, 36);
+export const SEALED: Codec<string> = text(0, 256);
+
+export const POLICY: Codec<ConsulPolicy> = struct<ConsulPolicy>({
+  id: POLICY_ID,
+  description: DESCRIPTION,
+  datacenters: list(NAME, LIMITS.rulesMax),
+  text: text(0, LIMITS.consulBodyBytesMax),
+  rules: list(
+    struct<PolicyRule>({
+      resource: choice(POLICY_RESOURCES),
+      access: choice(["read", "write"]),
+      name: text(0, LIMITS.keyBytesMax),
+      isPrefix: flag,
+    }),
+    LIMITS.rulesMax,
+  ),
+});
+
 export const TOKEN: Codec<Token> = struct<Token>({
   id: TOKEN_ID,
   hash: text(1, 64),
@@ -59,6 +83,15 @@ export const TOKEN: Codec<Token> = struct<Token>({
       reusable: flag,
     }),
   ),
+  consul: optional(
+    struct<ConsulToken>({
+      description: DESCRIPTION,
+      isLocal: flag,
+      createdMs: uint(),
+      createIndex: uint(),
+      sealed: SEALED,
+    }),
+  ),
 });
 
 const PEM_BYTES_MAX = 8_192;
@@ -70,8 +103,8 @@ export const AUTHORITY: Codec<Authority> = struct<Authority>({
   bridge: text(0, PEM_BYTES_MAX),
 });
 
-export const ROLE_FIELDS: Fields<StoredRole> = { name: NAME, rules: RULES, quota: QUOTA };
-const ROLE = struct<StoredRole>(ROLE_FIELDS);
+export const ROLE_FIELDS: Fields<Omit<StoredRole, "consul">> = { name: NAME, rules: RULES, quota: QUOTA };
+const ROLE = struct<StoredRole>({ ...ROLE_FIELDS, consul: optional(POLICY) });
 
 /** Stores only the values, because each role contains its name. */
 export const ROLES: Codec<Access["roles"]> = convert(list(ROLE, LIMITS.rolesBytesMax), {
@@ -88,6 +121,7 @@ export const ACCESS_TABLE: Table<AccessState, AccessRow> = defineTable<AccessSta
     roles: ROLES,
     authority: optional(AUTHORITY),
     stateBytesMax: optional(uint()),
+    sealingKey: optional(SEALED),
   }),
   keyOf: () => ONLY_ROW,
   rows: ({ access }) => access,

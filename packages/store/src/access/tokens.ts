@@ -59,10 +59,15 @@ export class StoredTokens implements Tokens {
     return this.#inviting.of(node).map((id) => this.get(id)!);
   }
 
+  /** Returns the tokens that have this role, in no defined order. */
+  withRole(role: string): Token[] {
+    return this.#withRole.of(role).map((id) => this.get(id)!);
+  }
+
   /** Returns the tokens that have a role which is not among `roles`, in no defined order. */
   withRoleOutside(roles: Roles): Token[] {
     const missing = this.#withRole.holders().filter((role) => !roles.has(role));
-    return missing.flatMap((role) => this.#withRole.of(role).map((id) => this.get(id)!));
+    return missing.flatMap((role) => this.withRole(role));
   }
 
   /** Iterates over the tokens that never expire, and have the right admin with these roles. A token can occur several times. */

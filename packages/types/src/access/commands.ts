@@ -1,6 +1,9 @@
-import type { Authority, StoredRole, Token } from "./records.ts";
+import type { Authority, ConsulPolicy, StoredRole, Token } from "./records.ts";
 
-/** Commands for tokens and roles. A command is rejected if afterwards no permanent token would have the right `admin`. */
+/**
+ * Commands for tokens and roles. A command is rejected if afterwards no permanent token would have the right `admin`, or if a token
+ * would have a rule of a policy that in Consul limits another of its rules.
+ */
 export type AccessCommand =
   /**
    * Adds a token.
@@ -8,7 +11,25 @@ export type AccessCommand =
    */
   | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }
   | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
-  | { readonly type: "roleSet"; readonly role: StoredRole & { readonly revision?: string } }
+  /** Changes a token that was created through the Consul API. Rejected if there is none with this id. */
+  | {
+      readonly type: "tokenUpdate";
+      readonly id: string;
+      readonly roles: readonly string[];
+      readonly description: string;
+    }
+  /** Creates or replaces a role. Of a role that is a policy, it can change only the quota. */
+  | { readonly type: "roleSet"; readonly role: Omit<StoredRole, "consul"> & { readonly revision?: string } }
+  /**
+   * Creates the role of a policy, or changes the one whose policy has this id. That one keeps its quota and its tokens, also under
+   * a new name. Rejected if another role has the name.
+   * @param isNew - if true, an existing policy stays as it is. If false, a missing one rejects the command.
+   */
+  | { readonly type: "policySet"; readonly name: string; readonly policy: ConsulPolicy; readonly isNew: boolean }
+  /** Deletes the role of a policy, and takes it from its tokens. */
+  | { readonly type: "policyDelete"; readonly id: string }
+  /** Stores `Access.sealingKey`, if that still is `replaces`. An empty text stands for none. */
+  | { readonly type: "sealingKeySet"; readonly key: string; readonly replaces: string }
   /** Deletes roles. Rejected while a token has one of them. */
   | { readonly type: "roleDelete"; readonly names: readonly string[] }
   /**

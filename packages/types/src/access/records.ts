@@ -1,5 +1,5 @@
 import type { LogId } from "../base/ids.ts";
-import type { ApplicationRight, PREFIX_RIGHTS, Right } from "../base/permission.ts";
+import type { ApplicationRight, PolicyNeed, PREFIX_RIGHTS, Right } from "../base/permission.ts";
 import type { Role } from "../cluster/node-info.ts";
 import type { Amounts } from "./quotas.ts";
 
@@ -26,7 +26,36 @@ export function nodeTokenName(node: string): string {
   return `node:${node}`;
 }
 
-/** A token as the cluster stores it. It never changes. */
+/** A rule of a policy of Consul, such as `key_prefix "shop/" { policy = "read" }`. Those for `operator` and `acl` are empty prefixes. */
+export interface PolicyRule extends PolicyNeed {
+  readonly isPrefix: boolean;
+}
+
+/** What a role has that was written as a policy of Consul. */
+export interface ConsulPolicy {
+  /** A UUID, which stays when the policy gets another name. */
+  readonly id: string;
+  readonly description: string;
+  readonly datacenters: readonly string[];
+  /** The rules as they were written. */
+  readonly text: string;
+  readonly rules: readonly PolicyRule[];
+}
+
+/** What a token has that was created through the Consul API. */
+export interface ConsulToken {
+  readonly description: string;
+  /** Only read back, because there is one datacenter. */
+  readonly isLocal: boolean;
+  /** Milliseconds since 1970. */
+  readonly createdMs: number;
+  /** The index of the log entry that added the token. The state machine sets it. */
+  readonly createIndex: number;
+  /** The secret, encrypted with `Access.sealingKey`. */
+  readonly sealed: string;
+}
+
+/** A token as the cluster stores it. Only one with `consul` can change: its roles, and its description. */
 export interface Token {
   /** The public id of the token: 16 hexadecimal digits. */
   readonly id: string;
@@ -63,6 +92,7 @@ export interface Token {
     /** Whether any number of client nodes can join with this invitation. */
     readonly reusable: boolean;
   };
+  readonly consul?: ConsulToken;
 }
 
 /** The CA with which the servers sign the certificates of nodes. All texts are PEM. */
@@ -80,7 +110,7 @@ export interface Authority {
 }
 
 /** A token in replies. */
-export interface TokenView extends Omit<Token, "hash" | "rules" | "expiresMs" | "node"> {
+export interface TokenView extends Omit<Token, "hash" | "rules" | "expiresMs" | "node" | "consul"> {
   readonly rules: readonly Rule[];
   /** ISO 8601 in UTC; null: never. */
   readonly expires: string | null;
@@ -101,7 +131,9 @@ export interface AccessRole {
 
 /** A role as the cluster stores it. */
 export interface StoredRole extends Omit<AccessRole, "rules" | "revision"> {
+  /** With `consul`, these are what the policy grants to a token that has no other. */
   readonly rules: readonly StoredRule[];
+  readonly consul?: ConsulPolicy;
 }
 
 /** The node to which the cluster's CA has issued a certificate. */
@@ -127,7 +159,7 @@ export interface Tokens {
  * rights that were computed for a token with rules or roles hold as long as the object is current.
  */
 export interface Access {
-  /** The index of the last log entry that changed a role or added the first token; 0 if none has. */
+  /** The index of the last log entry that changed a role or the roles of a token, or added the first token; 0 if none has. */
   readonly rulesIndex: number;
   /**
    * The log id of the last entry that may have taken rights from a caller; 0 if none has. That is the entry of `rulesIndex`, the
@@ -141,6 +173,8 @@ export interface Access {
   readonly authority?: Authority;
   /** The `State.bytesMax` that a leader has recorded last. The default quota of bytes follows it. */
   readonly stateBytesMax?: number;
+  /** The key of `ConsulToken.sealed`. Like that of the CA, it is encrypted with the `Secret` from the cluster's configuration. */
+  readonly sealingKey?: string;
 }
 
 export const NO_ACCESS_CONTROL: Access = Object.freeze({

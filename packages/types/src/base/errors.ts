@@ -182,6 +182,7 @@ export const CONFLICT_CONDITIONS = [
   "noTokens",
   "roleExists",
   "adminRemains",
+  "policy",
   "nameFree",
   "renameAllowed",
   /** The drain of a zone would leave a service without instances. */

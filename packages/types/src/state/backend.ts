@@ -1,3 +1,4 @@
+import type { ConsulToken, PolicyRule, Token } from "../access/records.ts";
 import type { ErrorCode } from "../base/errors.ts";
 import type { LeaseId, LogId, NodeId } from "../base/ids.ts";
 import type { Permission, Right } from "../base/permission.ts";
@@ -65,6 +66,8 @@ export type BackendState = Pick<
   | "onReset"
 >;
 
+export type ConsulTokenSettings = Pick<Token, "roles" | "expiresMs"> & Pick<ConsulToken, "description" | "isLocal">;
+
 /** One request with the rights of its caller. */
 export interface BackendCall {
   /** Verifies the caller. @throws DisterError as {@link require}. */
@@ -78,11 +81,16 @@ export interface BackendCall {
   allows(need: Permission): boolean;
   /**
    * Returns the name prefixes for which the caller has a right, according to this node's state. An empty prefix covers all names.
+   * @param area - `reserved` leaves out those that do not reach into `@deploy/` or `consul.`, because they come from a policy.
    * @throws DisterError as {@link require}, but not for the lack of a token.
    */
-  prefixes(right: Right): readonly string[];
+  prefixes(right: Right, area?: "reserved"): readonly string[];
   /** As {@link prefixes}, but returns the whole names for which the caller has a right. */
   names(right: Right): readonly string[];
+  /** As {@link prefixes}, but returns the rules of the caller's policies. */
+  policyRules(): readonly PolicyRule[];
+  /** Makes a token whose secret can be read back, and adds it as {@link write} does. */
+  addToken(settings: ConsulTokenSettings): Promise<Token>;
   /**
    * Writes a command, if the caller still has the permissions last passed to `require`. After any error except
    * `DISTER_ERR_UNKNOWN_OUTCOME`, the command had no effect.
@@ -126,6 +134,13 @@ export interface Backend {
    * `modifyIndex` of its own. The node may connect to the instances, so call this only for a caller that may read the service.
    */
   corrected?(stored: Service): Service;
+  /** Whether the cluster has reached a state version. */
+  hasStateVersion(version: number): Promise<boolean>;
+  /**
+   * Returns the secret of a token from {@link BackendCall.addToken}, and undefined for any other. Only for a caller with `admin`.
+   * @throws DisterError `DISTER_ERR_CONFIG` if no configured secret opens it.
+   */
+  secretOf(token: Token): string | undefined;
   /** Whether DNS has a right: by the default token of the node or, without one, by the role `anonymous`. */
   isPublic(need: Permission): boolean;
   /**

@@ -149,18 +149,18 @@ function ownRules(written: readonly Rule[]): { rules: Rule[]; exactRules?: Rule[
   return { rules: written.map(withoutStar), ...(exactRules.length > 0 && { exactRules }) };
 }
 
-function viewRole(role: StoredRole): AccessRole {
+function viewRole({ consul: _consul, ...role }: StoredRole): AccessRole {
   return { ...role, rules: writtenRules(role) };
 }
 
-function recordToken(auth: RequestAuth, token: Token): void {
+export function recordToken(auth: RequestAuth, token: Token): void {
   const { id, name, rules, roles, quota } = viewToken(token);
   auth.changed = [name, id];
   auth.grants = { rules, roles, ...(quota && { quota }) };
 }
 
 export function viewToken(token: Token): TokenView {
-  const { hash: _hash, node: _node, expiresMs, ...shown } = token;
+  const { hash: _hash, node: _node, consul: _consul, expiresMs, ...shown } = token;
   return { ...shown, rules: writtenRules(token), expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
 }
 

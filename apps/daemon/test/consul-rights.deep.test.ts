@@ -98,6 +98,8 @@ function isRefused({ status, text }: Reply): boolean {
 function excessOf([line]: Call, inConsul: Reply, inDister: Reply): string | undefined {
   if (isRefused(inConsul)) return inDister.status === 200 ? "allowed" : undefined;
   if (inDister.status !== 200 || line.includes("acl/")) return undefined;
+  // Consul 1.7.3 refuses `get-tree` for the empty prefix, whatever the token.
+  if (inConsul.text.includes("Must provide key")) return undefined;
   const shown = marksIn(inDister).difference(marksIn(inConsul));
   return shown.size === 0 ? undefined : `shows ${[...shown].join()}`;
 }

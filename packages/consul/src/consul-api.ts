@@ -37,6 +37,7 @@ import { catalogRoutes } from "./services/catalog-routes.ts";
 import { type Daemon, daemonRoutes } from "./services/daemon-routes.ts";
 import { healthRoutes } from "./services/health-routes.ts";
 import { urlWithFormat } from "./services/instance-health.ts";
+import type { DnsListener } from "./services/own-listeners.ts";
 import { Registrar } from "./services/registrar.ts";
 import { statusRoutes } from "./services/status-routes.ts";
 
@@ -59,6 +60,8 @@ export interface ConsulOptions {
    * a request.
    */
   readonly legacyGet?: boolean;
+  /** Where this node answers DNS, for `agent/self`. */
+  readonly dns?: DnsListener;
 }
 
 export const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
@@ -80,7 +83,7 @@ export class ConsulApi implements HttpAdapter {
   /** The handlers by path, then by method. */
   readonly #handlers = new Map<string, Map<string, Routes[keyof Routes]>>();
 
-  constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false }: ConsulOptions = {}) {
+  constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false, dns }: ConsulOptions = {}) {
     const { backend, daemon } = components;
     this.#components = components;
     // The catalog listens first, so that its indexes are up to date when the queries hear of a change.
@@ -93,7 +96,7 @@ export class ConsulApi implements HttpAdapter {
     const parts = { backend, catalog, indexes, sessions, ownResults: new OwnResults(components) };
     const registrar = new Registrar(parts);
     for (const routesOf of [
-      statusRoutes,
+      (): Routes => statusRoutes(parts, dns),
       kvRoutes,
       sessionRoutes,
       agentRoutes,

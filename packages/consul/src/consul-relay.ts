@@ -7,6 +7,7 @@ import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
 import { type Daemon, givenToken, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
 import { urlWithFormat } from "./services/instance-health.ts";
+import { type DnsListener, withListeners } from "./services/own-listeners.ts";
 
 /**
  * Writes whose second execution has the same result, so that they can be repeated even at a server that knows no request ids.
@@ -24,14 +25,20 @@ const WAIT = /(?<=[?&])wait=[^&]*&?/g;
 export class ConsulRelay implements HttpAdapter {
   readonly #relay: AdapterRelay;
   readonly #legacyGet: boolean;
+  readonly #dns: DnsListener | undefined;
   readonly #stopped = new AbortController();
   readonly #daemon: Daemon | undefined;
   #isLeaving = false;
 
-  constructor(relay: AdapterRelay, { legacyGet = false }: Pick<ConsulOptions, "legacyGet"> = {}, daemon?: Daemon) {
+  constructor(
+    relay: AdapterRelay,
+    { legacyGet = false, dns }: Pick<ConsulOptions, "legacyGet" | "dns"> = {},
+    daemon?: Daemon,
+  ) {
     this.#daemon = daemon;
     this.#relay = relay;
     this.#legacyGet = legacyGet;
+    this.#dns = dns;
   }
 
   async handle(request: AdapterRequest): Promise<AdapterReply> {
@@ -93,6 +100,7 @@ export class ConsulRelay implements HttpAdapter {
   async #send(line: string, request: RelayedRequest): Promise<AdapterReply> {
     if (this.#isLeaving && JOINING.test(line)) throw new DisterError("DISTER_ERR_STOPPED", { what: "the agent" });
     const reply = await this.#relay.send(request);
+    if (reply.status === 200 && line === "GET /v1/agent/self") return withListeners(reply, this.#dns);
     if (reply.status !== 200 || this.#daemon === undefined) return reply;
     if (line === "PUT /v1/agent/reload") this.#daemon.reload();
     if (line.startsWith("PUT /v1/agent/token/"))

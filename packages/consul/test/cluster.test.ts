@@ -58,3 +58,12 @@ test.each([
   const { status, headers } = await (await Agent.open()).call(line);
   expect([status, headers["Location"]]).toEqual([location ? 301 : 404, location]);
 });
+
+test.each([
+  [{ host: "::1", port: 8653 }, 8653, ["tcp://[::1]:8653", "udp://[::1]:8653"]],
+  [{ host: "127.0.0.1", port: 0 }, -1, []],
+])("agent/self tells Nomad about the DNS at %j, and that there is no mesh", async (dns, DNSPort, DNSAddrs) => {
+  const agent = await Agent.open({ dns });
+  const { DebugConfig } = await agent.json("GET agent/self");
+  expect(DebugConfig).toEqual({ DNSPort, DNSAddrs, ConnectEnabled: false, GRPCPort: -1, GRPCTLSPort: -1 });
+});

@@ -1,28 +1,37 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { RelayedRequest } from "@dister/types/internal";
+import type { AdapterRequest, RelayedRequest } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { type ConsulOptions, ConsulRelay } from "../src/index.ts";
 
+function requestOf(line: string): AdapterRequest {
+  const [method, path] = line.split(" ") as [string, string];
+  return {
+    method,
+    url: `/v1/${path}`,
+    headers: {},
+    signal: new AbortController().signal,
+    caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },
+    admit: () => undefined,
+    hold: () => undefined,
+    body: async () => new Uint8Array(0),
+    turn: async () => undefined,
+  };
+}
+
 /** What a client node sends to a server for a request, and how it accounts for it. */
 async function relayed(line: string, options?: ConsulOptions, signal = new AbortController().signal) {
-  const [method, path] = line.split(" ") as [string, string];
   const seen: Partial<RelayedRequest> & { effect?: string; isHeld?: true } = {};
   const send = async (request: RelayedRequest) => {
     Object.assign(seen, request);
     return { status: 200, headers: {}, body: [] };
   };
   await new ConsulRelay({ identify: ({ secret }) => ({ account: undefined, secret }), send }, options).handle({
-    method,
-    url: `/v1/${path}`,
-    headers: {},
+    ...requestOf(line),
     signal,
-    caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },
     admit: (_account, effect) => void Object.assign(seen, { effect }),
     hold: () => Object.assign(seen, { isHeld: true }),
-    body: async () => new Uint8Array(0),
-    turn: async () => undefined,
   });
   return seen;
 }
@@ -85,4 +94,16 @@ test("a connection keeps nothing of a blocking query that has ended in memory", 
   runInNewContext("gc")();
   expect(ended.deref()).toBeUndefined();
   expect(connection.signal.aborted).toBe(false);
+});
+
+test("a client node reports its own DNS in agent/self, whatever the server has said", async () => {
+  const body = Buffer.from(JSON.stringify({ Config: { NodeName: "web1" }, DebugConfig: { DNSPort: 53 } }));
+  const send = async () => ({ status: 200, headers: {}, body });
+  const dns = { host: "127.0.0.1", port: 8600 };
+  const relay = new ConsulRelay({ identify: ({ secret }) => ({ account: undefined, secret }), send }, { dns });
+  const reply = await relay.handle(requestOf("GET agent/self"));
+  expect(JSON.parse([...reply.body].join(""))).toMatchObject({
+    Config: { NodeName: "web1" },
+    DebugConfig: { DNSPort: 8600 },
+  });
 });

@@ -48,6 +48,7 @@ const consul = {
   taggedAddresses: { wan: { host: "h", port: 1 } },
   maintenanceReason: "r",
   checks: [{ id: "c", name: "n", status: "passing", notes: "n", output: "o" }],
+  definitions: [{ id: "d", json: "{}" }],
 };
 const reported = {
   host: "h",

@@ -46,7 +46,7 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
     const { ConsulApi } = await import("@dister/consul");
     return new ConsulApi(
       { ...parts, backend, daemon: daemonOf(agents.own, parts), resultOf: (key) => agents.own.resultOf(key) },
-      { datacenter, legacyGet: Consul.legacyGet },
+      { datacenter, legacyGet: Consul.legacyGet, dns: Dns },
     );
   };
   agents.adapter = () => (loaded ??= load());
@@ -101,7 +101,7 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
     await relay.start();
     node.agent.beforeResults = () => relay.delivery();
     parts.closers.push(() => relay.stop());
-    const adapter = new ConsulRelay(relay, Consul, daemonOf(node.agent, parts));
+    const adapter = new ConsulRelay(relay, { ...Consul, dns: Dns }, daemonOf(node.agent, parts));
     await open(
       "Consul",
       new AdapterServer(

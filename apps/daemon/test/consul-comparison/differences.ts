@@ -152,10 +152,10 @@ const FIELDS: Difference[] = [
   {
     subject: "`agent/self`, `agent/members`, `Meta` of nodes and of the service `consul`",
     consul: "details of gossip, protocols, and the Go runtime",
-    dister: "names, addresses, roles, and the leader; port 0 for a client node",
+    dister: "names, addresses, roles, the leader, and the address of DNS; port 0 for a client node",
     reason: "dister has no gossip",
     lines: [
-      /^GET agent\/self \| body\.(DebugConfig|Coord|Stats\.(agent|runtime|serf_lan|consul\.\w+)|Config\.SessionTTLMin) \|/,
+      /^GET agent\/self \| body\.(DebugConfig\S*|Coord|Stats\.(agent|runtime|serf_lan|consul\.\w+)|Config\.SessionTTLMin) \|/,
       /^GET agent\/(self|members) \| \S+\.((Protocol|Delegate)\w+|Tags\.(acls|vsn_m\w+|raft_vsn)) \| .* \| missing$/,
       /^GET agent\/(self|members) \| body(\.Member|\[node2\])\.Port \| "\(port\)" \| 0$/,
       /Meta\.consul-network-segment \| "" \| missing$/,
@@ -198,7 +198,7 @@ const FIELDS: Difference[] = [
   {
     subject: "`Definition` of a check",
     consul: "empty for the checks of an agent",
-    dister: "absent",
+    dister: "absent for those",
     reason: "it has no content",
     lines: [/\.Definition \| (\{\}|\{"Interval":"0s".*) \| missing$/],
   },

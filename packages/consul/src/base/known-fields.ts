@@ -6,6 +6,24 @@ import type { Fields } from "./fields.ts";
 /** Fields of replies, which are accepted and ignored, because programs send back what they have read. */
 const OF_REPLIES = ["CreateIndex", "ModifyIndex", "ContentHash", "Datacenter", "Namespace", "Partition", "Token"];
 
+/** The fields that say what a check probes, and how often. */
+const OF_PROBES = [
+  "HTTP",
+  "Method",
+  "Header",
+  "Body",
+  "DisableRedirects",
+  "TCP",
+  "TCPUseTLS",
+  "GRPC",
+  "GRPCUseTLS",
+  "TLSServerName",
+  "TLSSkipVerify",
+  "Interval",
+  "Timeout",
+  "DeregisterCriticalServiceAfter",
+];
+
 const KNOWN = {
   node: [
     "ID",
@@ -37,7 +55,9 @@ const KNOWN = {
   ],
   weights: ["Passing", "Warning"],
   address: ["Address", "Port"],
+  definition: OF_PROBES,
   check: [
+    ...OF_PROBES,
     "ID",
     "CheckID",
     "Name",
@@ -51,28 +71,14 @@ const KNOWN = {
     "ServiceID",
     "ServiceName",
     "ServiceTags",
-    "HTTP",
-    "Method",
-    "Header",
-    "Body",
-    "DisableRedirects",
-    "TCP",
-    "TCPUseTLS",
-    "GRPC",
-    "GRPCUseTLS",
-    "TLSServerName",
-    "TLSSkipVerify",
     "TTL",
     "Args",
     "ScriptArgs",
     "Script",
     "Shell",
-    "Interval",
-    "Timeout",
     "SuccessBeforePassing",
     "FailuresBeforeWarning",
     "FailuresBeforeCritical",
-    "DeregisterCriticalServiceAfter",
   ],
 };
 

@@ -2,8 +2,9 @@ import { escapedId } from "@dister/model/consul-catalog";
 import { LIMITS } from "@dister/types";
 import type { FixedCheck } from "@dister/types/internal";
 import { ConsulError, unsupported } from "../base/errors.ts";
-import type { Fields } from "../base/fields.ts";
+import { Fields } from "../base/fields.ts";
 import { defaultCheckId } from "../base/ids.ts";
+import { assertKnownFields } from "../base/known-fields.ts";
 import { type CheckStatus, STATUSES } from "./checks.ts";
 
 /** A check of dister before its validation. */
@@ -19,6 +20,8 @@ export interface CheckDefinition {
   /** The status that the check has until its first result. */
   readonly status: CheckStatus;
   readonly forgetMs: number | undefined;
+  /** For a check of `catalog/register`: its `Definition` as JSON, which Terraform reads back and compares. */
+  readonly written?: string;
 }
 
 /** Maximum number of checks in one request or file. The limit for an instance can be lower. */
@@ -32,6 +35,7 @@ const INTERVAL_MS_MIN = 1_000;
 const FORGET_MS_MIN = 60_000;
 
 const UNSUPPORTED = ["UDP", "H2PING", "DockerContainerID", "AliasService", "AliasNode", "OSService"];
+const DEFINED_TARGETS = ["HTTP", "TCP", "GRPC", ...UNSUPPORTED];
 
 const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
   HTTP: httpTarget,
@@ -73,17 +77,26 @@ export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefin
   return { check, status: statusIn(fields), forgetMs: forgetMs && Math.max(forgetMs, FORGET_MS_MIN) };
 }
 
-/** Translates a check of `catalog/register`. Such a check is never run, and keeps its registered status. */
+/** Translates a check of `catalog/register` as one that is never run, and keeps its registered status. */
 export function fixedCheckOf(fields: Fields): FixedCheck {
   const name = fields.text("Name");
   const id = fields.text("CheckID") ?? name;
   if (id === undefined) throw fields.invalid("CheckID", "a text");
-  if (
-    fields.objects("Definition").some((definition) => ["HTTP", "TCP", "GRPC"].some((kind) => definition.value(kind)))
-  ) {
-    throw unsupported(fields.pathOf("Definition"), "use agent/service/register, which checks any address");
-  }
   return { id, name, status: statusIn(fields), notes: fields.text("Notes"), output: fields.text("Output") };
+}
+
+/**
+ * Translates a check of `catalog/register` whose `Definition` has something to probe. Undefined for any other check: Go's client
+ * always sends a `Definition`, with durations of zero.
+ */
+export function definedCheckOf(fields: Fields): CheckDefinition | undefined {
+  const given = fields.value("Definition");
+  const definition = new Fields(given, fields.pathOf("Definition"));
+  if (!DEFINED_TARGETS.some((kind) => definition.value(kind))) return undefined;
+  assertKnownFields(definition, "definition");
+  const { id, name, notes, status } = fixedCheckOf(fields);
+  const { check, forgetMs } = checkDefinitionOf(definition, id);
+  return { check: { ...check, name, notes }, status, forgetMs, written: JSON.stringify(given) };
 }
 
 export function statusIn(fields: Fields): CheckStatus {

@@ -23,6 +23,8 @@ export interface CheckState {
   readonly notes: string;
   readonly status: CheckStatus;
   readonly output: string;
+  /** The JSON of the `Definition` with which the check was registered. */
+  readonly definition?: string;
 }
 
 /** The `serfHealth` check of a healthy node: one whose agent has a lease, or that has no agent. */
@@ -85,7 +87,9 @@ export function checksOfEntry(entry: Entry): CheckState[] {
   const { instance } = entry;
   const checks = checkIdsOf(entry).map((id, at): CheckState => {
     const { type, name = `Service '${serviceNameOf(entry)}' check`, notes = "" } = instance.checks[at]!;
+    const written = instance.consul?.definitions?.find((one) => one.id === id);
     return {
+      ...(written && { definition: written.json }),
       id,
       name,
       notes,

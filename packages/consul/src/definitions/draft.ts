@@ -5,7 +5,7 @@ import type { ConsulFields, FixedCheck, MachineSetCommand } from "@dister/types/
 import { ConsulNodeSchema, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
-import { foldedName, instanceIdOf } from "../base/ids.ts";
+import { foldedName, instanceIdOf, unescapedId } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { checkIdsOf, type Entry } from "./checks.ts";
@@ -19,7 +19,7 @@ import { checkIdsOf, type Entry } from "./checks.ts";
 export class Draft {
   readonly service: string;
   readonly id: string;
-  /** Its `checks` are replaced by those in `#fixed`. */
+  /** Its `checks` are replaced by those in `#fixed`, and its `definitions` by those in `#written`. */
   consul: ConsulFields = {};
   /** The checks that the current request has added. */
   readonly given: CheckDefinition[] = [];
@@ -28,6 +28,8 @@ export class Draft {
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
   readonly #fixed = new Map<string, FixedCheck>();
+  /** The `Definition` of some of `#checks`, by their id in Consul. */
+  readonly #written = new Map<string, string>();
   #startsCritical = false;
   #forgetMs: number | undefined;
 
@@ -93,6 +95,7 @@ export class Draft {
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
       this.#checks.set(id, { ...checks[at]!, id });
     for (const check of instance.consul?.checks ?? []) this.#fixed.set(check.id, check);
+    for (const { id, json } of instance.consul?.definitions ?? []) this.#written.set(id, json);
     this.#startsCritical = checks.length > 0 && start !== "passing";
     this.#forgetMs = forgetMs;
   }
@@ -106,7 +109,13 @@ export class Draft {
       this.#forgetMs = undefined;
     }
     for (const definition of definitions) {
-      const { check, status, forgetMs } = definition;
+      const { check, status, forgetMs, written } = definition;
+      const id = unescapedId(check.id!);
+      this.#written.delete(id);
+      if (written !== undefined) {
+        this.#written.set(id, written);
+        this.#fixed.delete(id);
+      }
       this.given.push(definition);
       this.#checks.set(check.id!, check);
       this.#startsCritical ||= status === "critical";
@@ -115,12 +124,14 @@ export class Draft {
   }
 
   setFixedCheck(check: FixedCheck): void {
+    if (this.#written.has(check.id)) this.deleteCheck(check.id);
     this.#fixed.set(check.id, defined(check));
   }
 
   deleteCheck(id: string): void {
     this.#checks.delete(escapedId(id));
     this.#fixed.delete(id);
+    this.#written.delete(id);
   }
 
   /**
@@ -130,9 +141,15 @@ export class Draft {
   validated(): ServiceSpec {
     const checks = [...this.#checks.values()];
     const fixed = [...this.#fixed.values()];
-    if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
+    if (checks.length > 0 && fixed.length > 0)
+      throw unsupported("Mixing checks that run and checks with a fixed status");
     const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
-    const consul = defined({ ...this.consul, checks: fixed.length > 0 ? fixed : undefined });
+    const written = [...this.#written.keys()].sort().map((id) => ({ id, json: this.#written.get(id) }));
+    const consul = defined({
+      ...this.consul,
+      checks: fixed.length > 0 ? fixed : undefined,
+      definitions: written.length > 0 ? written : undefined,
+    });
     const isNode = this.service === NODE_CHECKS_SERVICE;
     const instance = defined({
       ...this.#fields,

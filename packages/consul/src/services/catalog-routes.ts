@@ -9,7 +9,7 @@ import type { ConsulCall } from "../calls/call.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import { nodeWrite, orPolicy } from "../calls/policy-needs.ts";
 import { json, type RouteParts, type Routes } from "../calls/route.ts";
-import { checksIn, fixedCheckOf } from "../definitions/check-definition.ts";
+import { type CheckDefinition, checksIn, definedCheckOf, fixedCheckOf } from "../definitions/check-definition.ts";
 import { SERF_CHECK } from "../definitions/checks.ts";
 import { assertPlainService, Draft, describedNode } from "../definitions/draft.ts";
 import type { NodeChange, Registrar } from "./registrar.ts";
@@ -108,6 +108,7 @@ function draftsOf(
     const id = serviceIdOf(entry.instance);
     if (entry.instance.consul?.usesNodeAddress && !drafts.has(id)) drafts.set(id, Draft.ofEntry(entry, node.address));
   }
+  const probes = new Map<Draft, CheckDefinition[]>();
   for (const [check] of checksIn(fields)) {
     const id = check.text("ServiceID") ?? "";
     const fixed = fixedCheckOf(check);
@@ -118,7 +119,10 @@ function draftsOf(
     const draft = drafts.getOrInsertComputed(id, () =>
       entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry),
     );
-    draft.setFixedCheck(fixed);
+    const probe = definedCheckOf(check);
+    if (probe === undefined) draft.setFixedCheck(fixed);
+    else probes.getOrInsert(draft, []).push(probe);
   }
+  for (const [draft, definitions] of probes) draft.setChecks(definitions);
   return [...drafts.values()];
 }

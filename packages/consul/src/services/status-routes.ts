@@ -7,6 +7,7 @@ import { agentReadNeed } from "../calls/policy-needs.ts";
 import { json, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";
 import { SESSION_TTL_MS } from "../kv/session-routes.ts";
+import { type DnsListener, withListeners } from "./own-listeners.ts";
 import { nodeIdOf } from "./views.ts";
 
 /** The version of Consul that this API reports. Clients select features by it. */
@@ -15,7 +16,7 @@ const REVISION = "dister";
 const MEMBER_STATUS = { alive: 1, failed: 4 } as const;
 
 /** The routes that describe the cluster. Any token can read those that clients need in order to start. */
-export function statusRoutes(parts: RouteParts): Routes {
+export function statusRoutes(parts: RouteParts, dns: DnsListener | undefined): Routes {
   const { backend, catalog } = parts;
   return {
     "GET status/leader": async () => json(leaderAddress(parts)),
@@ -48,9 +49,9 @@ export function statusRoutes(parts: RouteParts): Routes {
       }));
       return json({ Servers, Index: 0 });
     },
-    "GET agent/self": async ({ access, node }) => {
+    "GET agent/self": async ({ access, node, isRelayed }) => {
       await access.require([agentReadNeed(node().name)]);
-      return json(viewSelf(node(), parts));
+      return withListeners(json(viewSelf(node(), parts)), isRelayed ? undefined : dns);
     },
   };
 }

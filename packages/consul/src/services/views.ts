@@ -99,7 +99,8 @@ export class CheckViews {
   }
 }
 
-export function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {
+export function viewCheck(check: CheckState, node: CatalogNode, entry?: Entry) {
+  const { id, name, status, notes, output, type, definition } = check;
   const ofService = entry?.service.name === NODE_CHECKS_SERVICE ? undefined : entry;
   return {
     Node: node.name,
@@ -112,6 +113,7 @@ export function viewCheck({ id, name, status, notes, output, type }: CheckState,
     ServiceName: ofService === undefined ? "" : serviceNameOf(ofService),
     ServiceTags: ofService?.instance.tags ?? [],
     Type: type,
+    ...(definition !== undefined && { Definition: JSON.parse(definition) as object }),
     CreateIndex: entry?.instance.definedIndex ?? 1,
     ModifyIndex: entry?.modifyIndex ?? entry?.service.modifyIndex ?? 1,
   };

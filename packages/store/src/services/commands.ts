@@ -78,6 +78,9 @@ const PORT_CHANGE = struct<PortChange>({
 
 const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES), lease: optional(uint()) });
 
+/** The state version from which an instance can have `consul.definitions`. */
+const DEFINITIONS_VERSION = 6;
+
 export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], ServicesState> = {
   serviceSet: {
     tag: 3,
@@ -154,5 +157,6 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
 function versionOfServices({ services }: { readonly services: readonly ServiceSpec[] }): number {
   const hasRevision = ({ revision }: { readonly revision?: string | undefined }): boolean => revision !== undefined;
   const isConditional = services.some((service) => hasRevision(service) || service.instances.some(hasRevision));
-  return isConditional ? REVISIONS_VERSION : 1;
+  const hasDefinitions = services.some(({ instances }) => instances.some(({ consul }) => consul?.definitions));
+  return Math.max(isConditional ? REVISIONS_VERSION : 1, hasDefinitions ? DEFINITIONS_VERSION : 1);
 }

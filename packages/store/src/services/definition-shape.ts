@@ -117,6 +117,7 @@ const CONSUL = object<ConsulFields>({
   taggedAddresses: byName(object({ host: text, port: integer }, ["host", "port"])),
   maintenanceReason: text,
   checks: list(FIXED_CHECK),
+  definitions: list(object({ id: text, json: text }, ["id", "json"])),
 });
 
 const INSTANCE = object<InstanceConfig>(

@@ -5,6 +5,7 @@ import { LIMITS } from "../base/limits.ts";
 import { boolean, hostName, integer, meta, text, valuesByName, weight } from "./field-schemas.ts";
 
 const FIXED_CHECKS_MAX = 64;
+const DEFINITION_CHARS_MAX = 4_096;
 const address = z.union([z.literal(""), hostName], { error: "a host name or address" });
 
 const FixedCheckSchema = z.strictObject({
@@ -16,6 +17,11 @@ const FixedCheckSchema = z.strictObject({
 });
 /** A check of `catalog/register`. It never runs, and keeps its registered status. */
 export type FixedCheck = z.infer<typeof FixedCheckSchema>;
+
+const WrittenDefinitionSchema = z.strictObject({
+  id: text(255).min(1).describe("Id of the check in Consul."),
+  json: text(DEFINITION_CHARS_MAX).refine(isJsonObject, { error: "a JSON object" }),
+});
 
 export const ConsulInstanceSchema = z
   .strictObject({
@@ -32,6 +38,13 @@ export const ConsulInstanceSchema = z
       .max(FIXED_CHECKS_MAX)
       .optional()
       .describe("Checks of `catalog/register`. They never run, and keep their registered status."),
+    definitions: z
+      .array(WrittenDefinitionSchema)
+      .max(LIMITS.instanceChecksMax)
+      .optional()
+      .describe(
+        "The `Definition` of each check that `catalog/register` has added to `checks` of the instance, as it was written.",
+      ),
   })
   .meta({ id: "ConsulFields" });
 /** The fields of an instance that only Consul's API and DNS use. */
@@ -44,3 +57,12 @@ export const ConsulNodeSchema = z.strictObject({
   meta,
   consul: z.strictObject({ id: text(255), taggedAddresses: valuesByName(address) }).optional(),
 });
+
+function isJsonObject(json: string): boolean {
+  try {
+    JSON.parse(json);
+    return json.startsWith("{");
+  } catch {
+    return false;
+  }
+}

@@ -44,6 +44,7 @@ test.each([
   [rule('service "a"', "list"), 'expected "read" or "write"'],
   ['key "a" {}', 'expected "read" or "write"'],
   ['key = "read"', "expected a block for key"],
+  ['{"key": ', "Rules starts with {, but is not JSON"],
   ['key "a" {', "invalid HCL in line 1"],
   [
     rule('key_prefix "a"', "write") + rule('key "a"', "read"),

@@ -86,7 +86,7 @@ function fieldsOf(value: unknown, where: string): [string, unknown][] {
 function parseWholeJson(text: string): unknown {
   const countFields = (json: string): number =>
     json.matchAll(JSON_STRING).reduce((count, [, colon]) => count + (colon === undefined ? 0 : 1), 0);
-  const body = parseJson(text);
+  const body = parseJson(text, "the text of Rules starts with {, but");
   if (countFields(text) === countFields(JSON.stringify(body))) return body;
   throw unsupported("A policy in JSON that has a field twice in one object", "join the two");
 }

@@ -16,12 +16,12 @@ export function bodyText(body: Uint8Array): string {
 }
 
 /** Parses a request body; an empty one is an empty object. */
-export function parseJson(text: string): unknown {
+export function parseJson(text: string, what = "the body"): unknown {
   assertJsonShape(text, VALUES_MAX);
   try {
     return JSON.parse(text.trim() || "{}");
   } catch {
-    throw new ConsulError(400, "Request decode failed: the body is not JSON");
+    throw new ConsulError(400, `Request decode failed: ${what} is not JSON`);
   }
 }
 

@@ -148,6 +148,26 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     expect(await statusOf(caller, "PUT /v1/catalog/register", registration)).toBe(200);
   });
 
+  // The client node has no token of its own, so it cannot have instances.
+  test.runIf(transport === "server")("a rule for a service does not change an instance in another case", async () => {
+    const rules = rule('service "cased"', "write") + rule('node_prefix ""', "write");
+    const [lower, both] = [await policy(rules), await policy(rules + rule('service "Cased"', "write"))];
+    const [refused, allowed] = [callerOf(await token(lower)), callerOf(await token(both))];
+    const ID = `cased${count++}`;
+    const registration = { Name: "Cased", ID, Check: { TTL: "1h" } };
+    expect(await statusOf(root, "PUT /v1/agent/service/register", registration)).toBe(200);
+    const calls: [string, unknown?][] = [
+      [`GET /v1/agent/service/${ID}`],
+      [`PUT /v1/agent/check/pass/service:${ID}`],
+      [`PUT /v1/agent/service/maintenance/${ID}?enable=true`],
+      ["PUT /v1/agent/check/register", { Name: `of-${ID}`, ServiceID: ID, TTL: "1h" }],
+      ["PUT /v1/agent/service/register", { Name: "cased", ID }],
+      [`PUT /v1/agent/service/deregister/${ID}`],
+    ];
+    for (const call of calls) expect(await statusOf(refused, ...call), call[0]).toBe(403);
+    for (const call of calls) expect(await statusOf(allowed, ...call), call[0]).toBe(200);
+  });
+
   test("all routes but token/self need admin, which global-management has", async () => {
     const other = await pair.caller("other", ["kv:write", "service:write", "observe", "operate", "agent"], transport);
     const { ID, Name } = await policy("");

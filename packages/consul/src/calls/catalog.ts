@@ -14,7 +14,7 @@ import { ConsulError, nameTaken } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
 import type { ConsulCall } from "./call.ts";
-import { instanceReadNeed } from "./policy-needs.ts";
+import { instanceReadNeed, spellingNeeds } from "./policy-needs.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its Consul service id, or by the id of one of its checks. */
@@ -233,8 +233,9 @@ export function entriesIn(services: readonly Service[], has: (entry: Entry) => b
 
 /** Returns the entries that the caller can write or, if there are none, the entries that it can read. */
 function visible(entries: readonly Entry[], access: BackendCall): Entry[] {
-  const own = entries.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
-  return own.length > 0 ? own : entries.filter(({ service }) => access.allows(instanceReadNeed(service.name)));
+  const named = entries.filter((entry) => spellingNeeds(entry, "read").every((need) => access.allows(need)));
+  const own = named.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
+  return own.length > 0 ? own : named.filter(({ service }) => access.allows(instanceReadNeed(service.name)));
 }
 
 function nodeKey(name: string): string {

@@ -4,9 +4,10 @@ import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 
 const REGISTER = "PUT catalog/register";
+const TIMES = { Interval: "1m0s", Timeout: "0s", DeregisterCriticalServiceAfter: "0s" };
 /** As Terraform sends it, with a method also for TCP. */
-const TCP = { TCP: "db.invalid:5432", Method: "GET", Interval: "500ms", Timeout: "1s" };
-const HTTP = { HTTP: "http://db.invalid/up?deep", Header: { "X-A": ["1", "2"] }, Interval: "1m0s" };
+const TCP = { TCP: "db.invalid:5432", Method: "GET", TLSSkipVerify: true, ...TIMES, Interval: "500ms", Timeout: "1s" };
+const HTTP = { HTTP: "http://db.invalid/up?deep", Header: { "X-A": ["1", "2, 3"] }, ...TIMES };
 
 function registration(definitions: Record<string, object>) {
   const Checks = Object.entries(definitions).map(([CheckID, Definition]) => ({ CheckID, ServiceID: "db", Definition }));
@@ -35,6 +36,25 @@ test("a check with a Definition runs, reads back as written, and is not written 
   expect(agent.store.applied().index).toBe(index);
 });
 
+test.each([
+  { ...HTTP, HTTP: "https://u:p%40ss@db.invalid/up?a=1", TLSServerName: "db", Method: "POST", Body: "ping" },
+  { ...HTTP, Header: { Authorization: ["Basic dTpw"], Host: ["db"] }, DisableRedirects: true, TLSSkipVerify: true },
+  { ...TIMES, TCP: "[2001:db8::1]:5432", TCPUseTLS: true, Timeout: "1.5s" },
+  { ...TIMES, GRPC: "db.invalid:5432/orders", GRPCUseTLS: true, DeregisterCriticalServiceAfter: "1h30m0s" },
+])("the Definition %j is derived from its check", async (definition) => {
+  const agent = await Agent.openUpgraded();
+  await agent.json(REGISTER, registration({ a: definition }));
+  expect(await definitionsAt(agent)).toEqual({ a: definition });
+});
+
+test("a change of only a secret raises the index of the answers that show it", async () => {
+  const agent = await Agent.openUpgraded();
+  await agent.json(REGISTER, registration({ a: HTTP }));
+  const { index } = await agent.call("GET health/state/any");
+  await agent.json(REGISTER, registration({ a: { ...HTTP, HTTP: `${HTTP.HTTP}er` } }));
+  expect((await agent.call("GET health/state/any")).index).toBeGreaterThan(index);
+});
+
 test("a Definition stays with its check, and goes when the check is replaced or removed", async () => {
   const agent = await Agent.openUpgraded();
   await agent.json(REGISTER, registration({ a: TCP, b: HTTP }));
@@ -58,13 +78,8 @@ test.each([
   expect(reply).toMatchObject({ status: 400, text: expect.stringContaining(field) });
 });
 
-test("a stored Definition is a JSON object, and waits for state version 6", () => {
-  const serviceWith = (json: string) =>
-    ServiceSpecSchema.parse({
-      name: "db",
-      instances: [{ id: "a", checks: [], consul: { definitions: [{ id: "a", json }] } }],
-    });
-  for (const type of ["instanceSet", "serviceSet"] as const)
-    expect(commandStateVersion({ type, services: [serviceWith("{}")] })).toBe(6);
-  for (const json of ["{", "[]", "null"]) expect(() => serviceWith(json)).toThrow("a JSON object");
+test("a check with a Definition waits for state version 6", () => {
+  const instances = [{ id: "a", checks: [], consul: { definitions: [{ id: "a" }] } }];
+  const services = [ServiceSpecSchema.parse({ name: "db", instances })];
+  for (const type of ["instanceSet", "serviceSet"] as const) expect(commandStateVersion({ type, services })).toBe(6);
 });

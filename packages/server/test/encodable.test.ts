@@ -48,7 +48,17 @@ const consul = {
   taggedAddresses: { wan: { host: "h", port: 1 } },
   maintenanceReason: "r",
   checks: [{ id: "c", name: "n", status: "passing", notes: "n", output: "o" }],
-  definitions: [{ id: "d", json: "{}" }],
+  definitions: [
+    {
+      id: "d",
+      intervalMs: 1,
+      hasDefaultTimeout: true,
+      forgetMs: 1,
+      method: "GET",
+      skipsVerify: true,
+      headerParts: [[1]],
+    },
+  ],
 };
 const reported = {
   host: "h",

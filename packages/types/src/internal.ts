@@ -197,7 +197,7 @@ export type {
   ServiceStatusCommand,
   StatusChange,
 } from "./services/commands.ts";
-export type { ConsulFields, FixedCheck } from "./services/consul-schema.ts";
+export type { ConsulFields, DefinedCheck, FixedCheck } from "./services/consul-schema.ts";
 export {
   CHECK_HEADERS_MAX,
   CHECK_MARK_HEADER,

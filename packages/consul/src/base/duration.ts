@@ -17,3 +17,11 @@ export const NS_PER_MS = 1e6;
 export function durationMs(text: string): number | undefined {
   return parseDuration(text, UNIT_MS);
 }
+
+/** Writes whole milliseconds as Go writes a duration, such as `1m30s`. */
+export function durationText(ms: number): string {
+  if (ms > 0 && ms < 1e3) return `${ms}ms`;
+  const hours = ms >= 36e5 ? `${Math.floor(ms / 36e5)}h` : "";
+  const minutes = ms >= 6e4 ? `${Math.floor(ms / 6e4) % 60}m` : "";
+  return `${hours}${minutes}${(ms % 6e4) / 1e3}s`;
+}

@@ -157,8 +157,12 @@ function question(url: string, parameters: URLSearchParams): string {
   return `${pathOf(url)}?${new URLSearchParams(rest).toString()}`;
 }
 
-function bodyKeyOf(asked: string, { prefixes, names, nodes }: VisibleNames, sources: BodyKey["sources"]): BodyKey {
-  return { name: JSON.stringify([asked, prefixes, names, nodes]), sources };
+function bodyKeyOf(
+  asked: string,
+  { prefixes, names, nodes, showsSecrets }: VisibleNames,
+  sources: BodyKey["sources"],
+): BodyKey {
+  return { name: JSON.stringify([asked, prefixes, names, nodes, showsSecrets]), sources };
 }
 
 function optionsOf(parameters: URLSearchParams) {

@@ -28,6 +28,8 @@ export class VisibleNames {
   readonly names: readonly string[];
   /** The nodes that the caller can list: all, or those that these rules name. */
   readonly nodes: "all" | readonly PolicyRule[];
+  /** Whether the caller sees the secrets in the `Definition` of a check. The right to write a service does not reveal them. */
+  readonly showsSecrets: boolean;
 
   /**
    * Collects the name prefixes for which the caller has `right`.
@@ -42,6 +44,7 @@ export class VisibleNames {
       further.filter((rule) => rule.isPrefix === isPrefix).map(({ name }) => name);
     if (right !== "service:read") this.nodes = [];
     else this.nodes = granted.some((prefix) => NODES_SCOPE.startsWith(prefix)) ? "all" : rulesFor("node");
+    this.showsSecrets = right === "service:read" && access.prefixes("admin").includes("");
     this.names = [...access.names(right), ...furtherNames(false)];
     for (const prefix of [...granted, ...furtherNames(true)].sort(compareText)) {
       const last = this.prefixes.at(-1);

@@ -1,11 +1,12 @@
 import { escapedId } from "@dister/model/consul-catalog";
 import { LIMITS } from "@dister/types";
-import type { FixedCheck } from "@dister/types/internal";
+import type { DefinedCheck, FixedCheck } from "@dister/types/internal";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { defaultCheckId } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import { type CheckStatus, STATUSES } from "./checks.ts";
+import { VALUE_SEPARATOR } from "./definition-view.ts";
 
 /** A check of dister before its validation. */
 export interface CheckInput {
@@ -20,8 +21,8 @@ export interface CheckDefinition {
   /** The status that the check has until its first result. */
   readonly status: CheckStatus;
   readonly forgetMs: number | undefined;
-  /** For a check of `catalog/register`: its `Definition` as JSON, which Terraform reads back and compares. */
-  readonly written?: string;
+  /** For a check of `catalog/register`: what its `Definition` says beyond `check`. */
+  readonly written?: DefinedCheck;
 }
 
 /** Maximum number of checks in one request or file. The limit for an instance can be lower. */
@@ -90,13 +91,26 @@ export function fixedCheckOf(fields: Fields): FixedCheck {
  * always sends a `Definition`, with durations of zero.
  */
 export function definedCheckOf(fields: Fields): CheckDefinition | undefined {
-  const given = fields.value("Definition");
-  const definition = new Fields(given, fields.pathOf("Definition"));
+  const definition = new Fields(fields.value("Definition"), fields.pathOf("Definition"));
   if (!DEFINED_TARGETS.some((kind) => definition.value(kind))) return undefined;
   assertKnownFields(definition, "definition");
   const { id, name, notes, status } = fixedCheckOf(fields);
   const { check, forgetMs } = checkDefinitionOf(definition, id);
-  return { check: { ...check, name, notes }, status, forgetMs, written: JSON.stringify(given) };
+  return { check: { ...check, name, notes }, status, forgetMs, written: { id, ...beyondCheck(definition, check) } };
+}
+
+function beyondCheck(definition: Fields, check: CheckInput): Omit<DefinedCheck, "id"> {
+  const intervalMs = definition.durationMs("Interval");
+  const headers = check.type === "http" ? headersIn(definition) : [];
+  const headerParts = headers.map(([, values]) => values.map((value) => value.split(VALUE_SEPARATOR).length));
+  return {
+    intervalMs: intervalMs === check["intervalMs"] ? undefined : intervalMs,
+    hasDefaultTimeout: !definition.durationMs("Timeout") || undefined,
+    forgetMs: definition.durationMs("DeregisterCriticalServiceAfter") || undefined,
+    method: check.type === "http" ? undefined : definition.text("Method"),
+    skipsVerify: (definition.flag("TLSSkipVerify") && check["verify"] !== false) || undefined,
+    headerParts: headerParts.length > 0 ? headerParts : undefined,
+  };
 }
 
 export function statusIn(fields: Fields): CheckStatus {
@@ -119,15 +133,19 @@ function timingOf(fields: Fields) {
   };
 }
 
-function httpTarget(fields: Fields): CheckInput {
-  const url = fields.text("HTTP")!;
-  const lines = fields.entries("Header").flatMap(([name, given]) => {
-    // Drop the header `Connection`, because each check request uses a connection of its own.
-    if (name.toLowerCase() === "connection") return [];
+function headersIn(fields: Fields): [name: string, values: string[]][] {
+  // Drop the header `Connection`, because each check request uses a connection of its own.
+  const headers = fields.entries("Header").filter(([name]) => name.toLowerCase() !== "connection");
+  return headers.map(([name, given]) => {
     const values: unknown[] = [given].flat();
-    if (values.every((value) => typeof value === "string")) return `${name}: ${values.join(", ")}`;
+    if (values.every((value) => typeof value === "string")) return [name, values];
     throw fields.invalid("Header", "lists of texts");
   });
+}
+
+function httpTarget(fields: Fields): CheckInput {
+  const url = fields.text("HTTP")!;
+  const lines = headersIn(fields).map(([name, values]) => `${name}: ${values.join(VALUE_SEPARATOR)}`);
   const serverName = url.startsWith("https:") ? fields.text("TLSServerName") : undefined;
   // The name is also the default for the header `Host`, from which an agent of release 0.6.0 takes the name in the certificate.
   if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);

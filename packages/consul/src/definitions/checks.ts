@@ -2,6 +2,7 @@ import { passesOwnChecks, reportedNote } from "@dister/model/services";
 import type { Service, ServiceInstance } from "@dister/types";
 import type { InstanceConfig, InstanceSpec } from "@dister/types/internal";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
+import { viewDefinition } from "./definition-view.ts";
 
 /** The statuses of a check, from best to worst. */
 export const STATUSES = ["passing", "warning", "critical"] as const;
@@ -23,8 +24,8 @@ export interface CheckState {
   readonly notes: string;
   readonly status: CheckStatus;
   readonly output: string;
-  /** The JSON of the `Definition` with which the check was registered. */
-  readonly definition?: string;
+  /** The `Definition` with which the check was registered. */
+  readonly definition?: object;
 }
 
 /** The `serfHealth` check of a healthy node: one whose agent has a lease, or that has no agent. */
@@ -83,13 +84,14 @@ export function checkStatus(instance: ServiceInstance, at: number): CheckStatus 
   return status === "unknown" ? statusOf(instance) : status;
 }
 
-export function checksOfEntry(entry: Entry): CheckState[] {
+/** @param showsSecrets - whether a `Definition` has the secrets of its check. */
+export function checksOfEntry(entry: Entry, showsSecrets = false): CheckState[] {
   const { instance } = entry;
   const checks = checkIdsOf(entry).map((id, at): CheckState => {
     const { type, name = `Service '${serviceNameOf(entry)}' check`, notes = "" } = instance.checks[at]!;
     const written = instance.consul?.definitions?.find((one) => one.id === id);
     return {
-      ...(written && { definition: written.json }),
+      ...(written && { definition: viewDefinition(instance.checks[at]!, written, showsSecrets) }),
       id,
       name,
       notes,

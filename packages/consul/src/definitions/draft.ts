@@ -1,7 +1,7 @@
 import { type CatalogNode, escapedId, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
 import { definitionOf, redactInstance } from "@dister/model/services";
 import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
-import type { ConsulFields, FixedCheck, MachineSetCommand } from "@dister/types/internal";
+import type { ConsulFields, DefinedCheck, FixedCheck, MachineSetCommand } from "@dister/types/internal";
 import { ConsulNodeSchema, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
@@ -28,8 +28,8 @@ export class Draft {
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
   readonly #fixed = new Map<string, FixedCheck>();
-  /** The `Definition` of some of `#checks`, by their id in Consul. */
-  readonly #written = new Map<string, string>();
+  /** Those of `#checks` that have a `Definition`, by their id in Consul. */
+  readonly #written = new Map<string, DefinedCheck>();
   #startsCritical = false;
   #forgetMs: number | undefined;
 
@@ -95,7 +95,7 @@ export class Draft {
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
       this.#checks.set(id, { ...checks[at]!, id });
     for (const check of instance.consul?.checks ?? []) this.#fixed.set(check.id, check);
-    for (const { id, json } of instance.consul?.definitions ?? []) this.#written.set(id, json);
+    for (const one of instance.consul?.definitions ?? []) this.#written.set(one.id, one);
     this.#startsCritical = checks.length > 0 && start !== "passing";
     this.#forgetMs = forgetMs;
   }
@@ -113,7 +113,7 @@ export class Draft {
       const id = unescapedId(check.id!);
       this.#written.delete(id);
       if (written !== undefined) {
-        this.#written.set(id, written);
+        this.#written.set(id, defined(written));
         this.#fixed.delete(id);
       }
       this.given.push(definition);
@@ -144,7 +144,7 @@ export class Draft {
     if (checks.length > 0 && fixed.length > 0)
       throw unsupported("Mixing checks that run and checks with a fixed status");
     const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
-    const written = [...this.#written.keys()].sort().map((id) => ({ id, json: this.#written.get(id) }));
+    const written = [...this.#written.keys()].sort().map((id) => this.#written.get(id));
     const consul = defined({
       ...this.consul,
       checks: fixed.length > 0 ? fixed : undefined,

@@ -19,7 +19,8 @@ import { WeightUnits } from "./weight-units.ts";
 
 /** A change of more instances than this always counts as visible, without comparing them. */
 const COMPARED_INSTANCES_MAX = 100;
-const VIEWS = new CheckViews(new FrozenNodes([]));
+/** These views are only compared. They have secrets, because a new secret changes the answers for an administrator. */
+const VIEWS = new CheckViews(new FrozenNodes([]), { showsSecrets: true });
 
 type ShownCheck = ReturnType<CheckViews["ofEntry"]>[number];
 

@@ -21,7 +21,7 @@ export function healthRoutes(parts: RouteParts): Routes {
     const filter = new Filter(call, SELECTORS.check);
     return (visible) => {
       const { groups, nodes } = select(visible);
-      const views = new CheckViews(nodes);
+      const views = new CheckViews(nodes, visible);
       const ofOwners = groups.values().flatMap(({ entries, listed }) => views.ofAll(entries, listed));
       return jsonJoined(
         filter.select(ofOwners, (all) => all.filter(({ Status }) => state === "any" || Status === state)),
@@ -68,7 +68,7 @@ function serviceHealth(call: ConsulCall, parts: RouteParts): Query {
   const filter = new Filter(call, SELECTORS.health);
   const reply = (visible: VisibleNames) => {
     const { entries, nodes } = selected(call, parts, visible);
-    const views = new CheckViews(nodes);
+    const views = new CheckViews(nodes, visible);
     const elementsOf = (entry: Entry) => {
       const node = nodes.nodeOf(entry.instance);
       const Checks = views.ofInstance(entry);

@@ -67,10 +67,12 @@ export function viewService({ service, instance }: Entry) {
 /** Builds the Consul views of checks. */
 export class CheckViews {
   readonly #nodes: Nodes;
+  readonly #showsSecrets: boolean;
 
   /** @param nodes - frozen ones, if the views are built while a reply is sent. */
-  constructor(nodes: Nodes) {
+  constructor(nodes: Nodes, { showsSecrets } = { showsSecrets: false }) {
     this.#nodes = nodes;
+    this.#showsSecrets = showsSecrets;
   }
 
   /** Iterates over the checks of each node, and then of each instance. */
@@ -95,7 +97,7 @@ export class CheckViews {
 
   ofEntry(entry: Entry) {
     const node = this.#nodes.nodeOf(entry.instance);
-    return checksOfEntry(entry).map((check) => viewCheck(check, node, entry));
+    return checksOfEntry(entry, this.#showsSecrets).map((check) => viewCheck(check, node, entry));
   }
 }
 
@@ -113,7 +115,7 @@ export function viewCheck(check: CheckState, node: CatalogNode, entry?: Entry) {
     ServiceName: ofService === undefined ? "" : serviceNameOf(ofService),
     ServiceTags: ofService?.instance.tags ?? [],
     Type: type,
-    ...(definition !== undefined && { Definition: JSON.parse(definition) as object }),
+    ...(definition !== undefined && { Definition: definition }),
     CreateIndex: entry?.instance.definedIndex ?? 1,
     ModifyIndex: entry?.modifyIndex ?? entry?.service.modifyIndex ?? 1,
   };

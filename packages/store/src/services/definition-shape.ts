@@ -5,6 +5,7 @@ import {
   CHECK_TYPE_NAMES,
   type CheckConfig,
   type ConsulFields,
+  type DefinedCheck,
   type FileSource,
   type FixedCheck,
   type InstanceConfig,
@@ -109,6 +110,19 @@ const FIXED_CHECK = object<FixedCheck>(
   ["id", "status"],
 );
 
+const DEFINED_CHECK = object<DefinedCheck>(
+  {
+    id: text,
+    intervalMs: integer,
+    hasDefaultTimeout: boolean,
+    forgetMs: integer,
+    method: text,
+    skipsVerify: boolean,
+    headerParts: list(list(integer)),
+  },
+  ["id"],
+);
+
 const CONSUL = object<ConsulFields>({
   name: text,
   warningWeight: integer,
@@ -117,7 +131,7 @@ const CONSUL = object<ConsulFields>({
   taggedAddresses: byName(object({ host: text, port: integer }, ["host", "port"])),
   maintenanceReason: text,
   checks: list(FIXED_CHECK),
-  definitions: list(object({ id: text, json: text }, ["id", "json"])),
+  definitions: list(DEFINED_CHECK),
 });
 
 const INSTANCE = object<InstanceConfig>(

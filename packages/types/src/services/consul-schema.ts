@@ -5,7 +5,7 @@ import { LIMITS } from "../base/limits.ts";
 import { boolean, hostName, integer, meta, text, valuesByName, weight } from "./field-schemas.ts";
 
 const FIXED_CHECKS_MAX = 64;
-const DEFINITION_CHARS_MAX = 4_096;
+const HEADER_LIST_MAX = 64;
 const address = z.union([z.literal(""), hostName], { error: "a host name or address" });
 
 const FixedCheckSchema = z.strictObject({
@@ -18,10 +18,23 @@ const FixedCheckSchema = z.strictObject({
 /** A check of `catalog/register`. It never runs, and keeps its registered status. */
 export type FixedCheck = z.infer<typeof FixedCheckSchema>;
 
-const WrittenDefinitionSchema = z.strictObject({
+const count = integer("an integer from 0", 0, Number.MAX_SAFE_INTEGER);
+
+const DefinedCheckSchema = z.strictObject({
   id: text(255).min(1).describe("Id of the check in Consul."),
-  json: text(DEFINITION_CHARS_MAX).refine(isJsonObject, { error: "a JSON object" }),
+  intervalMs: count.optional().describe("`Interval`, if the check has a longer one."),
+  hasDefaultTimeout: boolean.optional().describe("There was no `Timeout`."),
+  forgetMs: count.optional().describe("`DeregisterCriticalServiceAfter`."),
+  method: text(32).optional().describe("`Method`, if the check has no use for it."),
+  skipsVerify: boolean.optional().describe("`TLSSkipVerify`, if the check has no use for it."),
+  headerParts: z
+    .array(z.array(count).max(HEADER_LIST_MAX))
+    .max(HEADER_LIST_MAX)
+    .optional()
+    .describe("For each value of each header: the number of its parts between commas."),
 });
+/** What the `Definition` of a check of `catalog/register` says beyond the check itself. Every reader of the service sees it. */
+export type DefinedCheck = z.infer<typeof DefinedCheckSchema>;
 
 export const ConsulInstanceSchema = z
   .strictObject({
@@ -39,11 +52,11 @@ export const ConsulInstanceSchema = z
       .optional()
       .describe("Checks of `catalog/register`. They never run, and keep their registered status."),
     definitions: z
-      .array(WrittenDefinitionSchema)
+      .array(DefinedCheckSchema)
       .max(LIMITS.instanceChecksMax)
       .optional()
       .describe(
-        "The `Definition` of each check that `catalog/register` has added to `checks` of the instance, as it was written.",
+        "The checks that `catalog/register` has added to `checks` of the instance, with what their `Definition` says beyond them.",
       ),
   })
   .meta({ id: "ConsulFields" });
@@ -57,12 +70,3 @@ export const ConsulNodeSchema = z.strictObject({
   meta,
   consul: z.strictObject({ id: text(255), taggedAddresses: valuesByName(address) }).optional(),
 });
-
-function isJsonObject(json: string): boolean {
-  try {
-    JSON.parse(json);
-    return json.startsWith("{");
-  } catch {
-    return false;
-  }
-}

@@ -26,6 +26,11 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     acl("PUT token", { Policies: policies.map(({ Name }) => ({ Name })) });
   const callerOf = ({ SecretID }: { SecretID: string }) => pair.callerWith(SecretID, transport);
 
+  test("the refusal of a caller without a token names the default token", async () => {
+    const reply = await pair.callerWith("", transport).send("PUT /v1/kv/a");
+    expect(reply).toMatchObject({ status: 403, text: expect.stringContaining("a default token") });
+  });
+
   test("a policy reads back as it was written, and keeps its id, its quota, and its tokens under a new name", async () => {
     const written = {
       Name: `p${count++}`,

@@ -25,6 +25,9 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
   "DISTER_ERR_PEER_UNREACHABLE",
 ]);
 
+const DEFAULT_TOKEN_ADVICE =
+  "For local callers, you can instead give the node a default token: consul acl set-agent-token default";
+
 /**
  * A response header that marks an error as temporary, which the HTTP status alone does not show. When a client node delivers a
  * write that it has queued during an outage, this header tells it to try again.
@@ -52,6 +55,8 @@ export function errorReply(error: unknown): AdapterReply {
   const { code, httpStatus: status, message, details } = error;
   if (code === "DISTER_ERR_DENIED" && "need" in details)
     return text(403, `Permission denied: ${details["caller"]} lacks ${details["need"]}`);
+  if (code === "DISTER_ERR_TOKEN" && details["got"] === "none")
+    return text(403, `Permission denied: ${message}. ${DEFAULT_TOKEN_ADVICE}`);
   if (status === 401 || status === 403) return text(403, `Permission denied: ${message}`);
   if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });
   // A full state or disk (507) is not marked as retryable. It needs an operator, and retrying would block the reports that are

@@ -85,7 +85,9 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
       const role = withPolicyOf(roles.get(given.name), given);
       if (revision !== undefined) assertRevision(revision, revised(role.name, roles.get(role.name)), role);
       const changed = new Map(roles).set(role.name, role);
-      assertNoLimit(context.state.tokens.withRole(role.name), { roles: changed }, context.wallMs);
+      // All machines can have this role, so the search starts at the policies.
+      const holders = context.state.tokens.withPolicy(roles).filter((token) => token.roles.includes(role.name));
+      assertNoLimit(holders, { roles: changed }, context.wallMs);
       setRoles(context, changed);
       return 1;
     },

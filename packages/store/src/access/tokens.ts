@@ -64,6 +64,11 @@ export class StoredTokens implements Tokens {
     return this.#withRole.of(role).map((id) => this.get(id)!);
   }
 
+  /** Returns the tokens that have a policy of Consul, in no defined order. A token can occur several times. */
+  withPolicy(roles: Roles): Token[] {
+    return [...roles.values()].flatMap(({ name, consul }) => (consul === undefined ? [] : this.withRole(name)));
+  }
+
   /** Returns the tokens that have a role which is not among `roles`, in no defined order. */
   withRoleOutside(roles: Roles): Token[] {
     const missing = this.#withRole.holders().filter((role) => !roles.has(role));

@@ -1,5 +1,5 @@
 import { LIMITS } from "@dister/types";
-import { RESOURCES } from "@dister/types/internal";
+import { defaultQuota, RESOURCES } from "@dister/types/internal";
 import { expect, test, vi } from "vitest";
 import { Ledger } from "./ledger.ts";
 
@@ -37,7 +37,7 @@ test("the ranking of owners follows the default quotas as they grow with the fle
   let machineCount = 0;
   const ledger = new Ledger(
     (owner) => (owner === "own" ? { leases: 10_000 } : undefined),
-    () => machineCount,
+    (resource) => defaultQuota(resource, machineCount),
   );
   ledger.add("default", "leases", 6_000);
   ledger.add("own", "leases", 5_000);

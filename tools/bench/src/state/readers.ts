@@ -32,6 +32,7 @@ const ACCESS = {
   require: () => undefined,
   names: () => [],
   prefixes: () => [""],
+  policyRules: () => [],
   end() {},
 };
 

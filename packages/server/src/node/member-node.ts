@@ -478,9 +478,10 @@ export class MemberNode {
     const startMs = clock.nowMs();
     const startTerm = raft.status().term;
     return () => {
-      const { term, membership } = raft.status();
+      const { term, leader, membership } = raft.status();
       return fleetReturnReason({
-        isSameTerm: term === startTerm,
+        // The only voter has elected itself before `startTerm` is read.
+        isSameTerm: term === startTerm && leader !== self.id,
         sinceStartMs: clock.nowMs() - startMs,
         connectedCount: clientNodes().count,
         clientCount: state.machineCount() - membership.members.length,

@@ -53,8 +53,8 @@ printSize();
 
 test.each([
   { clients: 0, mib: 4 },
-  { clients: 250, mib: 4 },
-  { clients: 650, mib: 8 },
+  { clients: 500, mib: 4 },
+  { clients: 1_300, mib: 8 },
 ])("under load and with $clients client nodes, the young generation grows to $mib MiB, and no further", async (row) => {
   const args = ["--input-type=module", "--eval", LOADED, String(row.clients)];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });

@@ -5,8 +5,8 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 const YOUNG_GROWS_BELOW_BYTES = 3 * 1024 * 1024;
 /**
  * The room in the young generation for each connected client node, of which about a third send their heartbeats here. A heartbeat is held
- * for a second. If two collections fall into that
- * time, its objects move to the old generation, and a fleet at rest causes a full collection every half minute.
+ * for a second. If two collections fall into that time, its objects move to the old generation, and a fleet at rest causes a full
+ * collection every half minute.
  */
 const YOUNG_BYTES_PER_CLIENT = 5 * 1024;
 
@@ -35,7 +35,7 @@ export function keepHeapSmall({ growthPercent }: HeapSettings): void {
  * Lets the young generation of the heap grow to 4 MiB under load, after {@link keepHeapSmall}. Otherwise it stays at 1 MiB once the
  * process has been idle, which is too small for the objects of concurrent requests. V8 reads its own limit only at its start, so
  * this function decides after each collection. One long turn of the event loop can therefore exceed the size.
- * @param clientCount - returns the number of connected client nodes. Beyond about 600, the young generation grows further.
+ * @param clientCount - returns the number of connected client nodes. Beyond about 800, the young generation grows further.
  */
 export function letYoungHeapGrow(clientCount: () => number): void {
   new PerformanceObserver(() => {

@@ -2,7 +2,7 @@
 
 import type { Client, MachineFilter, WriteOptions } from "@dister/client";
 import { lastInstancesWarning, machineServices } from "@dister/model/services";
-import { countText } from "@dister/model/text";
+import { commandLine, countText } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 import { propagatedReply } from "../service/instances.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -83,6 +83,6 @@ export async function resumeMachine(
   const fact =
     zone === undefined
       ? `${name} is back in service, subject to health checks`
-      : `${name} stays drained with its zone, until "dister node resume --zone ${zone}"`;
+      : `${name} stays drained with its zone, until "${commandLine("node resume", { zone })}"`;
   return propagatedReply(fact, result, request.waitMs);
 }

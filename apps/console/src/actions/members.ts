@@ -41,7 +41,7 @@ export function toggleMachine(machine: MachineView): Action {
         : "Callers use its instances again as long as their checks pass.",
     disabledReason:
       denied("operate") ??
-      (machine.zoneDrained && `Its zone is drained. Run dister node resume --zone ${machine.zone} first`),
+      (machine.zoneDrained && `Its zone is drained. Run ${commandLine("node resume", { zone: machine.zone })} first`),
     warning: () => lastInstancesWarning(machine),
     command: () => commandLine(method === "drain" ? "node drain" : "node resume", name),
     async run() {

@@ -19,7 +19,7 @@ export function assertResumable(
   const machine = state.drainedMachine(machineKeyOf(instance));
   const zone = [zoneOfMachine(machine), ownZoneOf(instance)].find((one) => one !== undefined && state.zoneDrain(one));
   if (zone !== undefined) {
-    const advice = `Run "dister node resume --zone ${zone}" first`;
+    const advice = `Run "${commandLine("node resume", { zone })}" first`;
     throw conflict("notDrained", `${stays} the zone ${zone} is drained. ${advice}`, { zone });
   }
   if (machine !== undefined) {

@@ -13,8 +13,8 @@ type Target = Omit<PolicyRule, "access">;
 const NAME_CHARS_MAX = 200;
 /** Leaves room for the right in front of a name, and for a star. */
 const NAME_BYTES_MAX = LIMITS.keyBytesMax - "service:write *".length;
-/** A string of JSON, with the colon that follows it if it is the name of a field. */
-const JSON_STRING = /"(?:[^"\\]|\\.)*"(\s*:)?/g;
+/** A string of JSON, or one character outside the strings. Each colon there belongs to one field. */
+const JSON_PIECE = /"(?:[^"\\]|\\.)*"|[^"]/gy;
 
 /** @throws DisterError that names the first rule which is invalid, or which dister cannot express. */
 export function parsePolicy(text: string): PolicyRule[] {
@@ -85,7 +85,7 @@ function fieldsOf(value: unknown, where: string): [string, unknown][] {
 /** Refuses a field that occurs twice, because Consul applies both, and `JSON.parse` keeps only the last. */
 function parseWholeJson(text: string): unknown {
   const countFields = (json: string): number =>
-    json.matchAll(JSON_STRING).reduce((count, [, colon]) => count + (colon === undefined ? 0 : 1), 0);
+    json.matchAll(JSON_PIECE).reduce((count, [piece]) => count + (piece === ":" ? 1 : 0), 0);
   const body = parseJson(text, "the text of Rules starts with {, but");
   if (countFields(text) === countFields(JSON.stringify(body))) return body;
   throw unsupported("A policy in JSON that has a field twice in one object", "join the two");

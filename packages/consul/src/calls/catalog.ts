@@ -31,12 +31,11 @@ export class Catalog {
   readonly nodes: CatalogNodes;
   readonly #backend: Backend;
   readonly #index: ServiceIndex;
-  readonly #keys = new WeakMap<ServiceInstance, readonly string[]>();
 
   constructor(backend: Backend, datacenter: string) {
     this.datacenter = datacenter;
     this.#backend = backend;
-    this.#index = new ServiceIndex(backend.state, (service, instance) => this.#keysOf(service, instance));
+    this.#index = new ServiceIndex(backend.state, keysOf);
     this.nodes = new CatalogNodes(backend.state, () => backend.members());
   }
 
@@ -200,16 +199,13 @@ export class Catalog {
     if (conflict !== undefined) throw nameTaken(conflict);
     return { ...this.nodes.get(name), name, address };
   }
+}
 
-  #keysOf(service: string, instance: ServiceInstance): readonly string[] {
-    if (!isAdvertised(instance)) return [];
-    const known = this.#keys.get(instance);
-    if (known !== undefined) return known;
-    const keys = [nodeKey(nodeNameOf(instance)), ...allCheckIdsOf(instance).map((id) => `check ${id}`)];
-    if (service !== NODE_CHECKS_SERVICE) keys.push(`service ${serviceIdOf(instance)}`, `name ${foldedName(service)}`);
-    this.#keys.set(instance, keys);
-    return keys;
-  }
+function keysOf(service: string, instance: ServiceInstance): readonly string[] {
+  if (!isAdvertised(instance)) return [];
+  const keys = [nodeKey(nodeNameOf(instance)), ...allCheckIdsOf(instance).map((id) => `check ${id}`)];
+  if (service !== NODE_CHECKS_SERVICE) keys.push(`service ${serviceIdOf(instance)}`, `name ${foldedName(service)}`);
+  return keys;
 }
 
 /**

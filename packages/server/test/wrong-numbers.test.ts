@@ -80,7 +80,7 @@ const WRITES: Record<string, readonly ((number: number) => Promise<Reply<Numbers
 /** Positions in the log, which have tests of their own. An acknowledged `logId` that is too small only prolongs a drain. */
 const POSITIONS = ["from", "minLogId", "logId"];
 /** Numbers that the caller chooses itself. */
-const AMOUNT = /Ms$|^(?:limit|count|by|port|weight|warningWeight|fall|rise|jitter|redirects|quota)$/;
+const AMOUNT = /Ms$|^(?:limit|count|by|port|weight|warningWeight|fall|rise|jitter|redirects|quota|headerParts)$/;
 
 function* integerNames(schema: JsonSchema, name: string): Generator<string> {
   if (AMOUNT.test(name)) return;

@@ -1,7 +1,6 @@
 import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { networkInterfaces } from "node:os";
 import { pipeline } from "node:stream";
 import { TurnScheduler } from "@dister/model/scheduling";
 import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types";
@@ -10,7 +9,7 @@ import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
 import { NameCache } from "./name-cache.ts";
 import { ReplyRates } from "./reply-rates.ts";
-import { type SendReply, UdpSockets } from "./udp-sockets.ts";
+import { ownAddresses, type SendReply, UdpSockets } from "./udp-sockets.ts";
 import { Zone } from "./zone.ts";
 import type { DnsBackend, NameLookup, ZoneOptions } from "./zone-options.ts";
 
@@ -213,10 +212,5 @@ export class DnsServer {
 }
 
 function systemInterfaces(): { readonly address: string }[] {
-  try {
-    return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
-  } catch {
-    // A sandbox can forbid listing the interfaces.
-    return [];
-  }
+  return (ownAddresses() ?? []).map((address) => ({ address }));
 }

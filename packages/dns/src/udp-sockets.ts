@@ -86,7 +86,7 @@ export class UdpSockets {
  * Returns the addresses of this machine, without link-local IPv6 addresses, which have only one route. Returns undefined if the
  * system cannot list them, for example without a free file descriptor.
  */
-function ownAddresses(): string[] | undefined {
+export function ownAddresses(): string[] | undefined {
   try {
     const all = Object.values(networkInterfaces()).flatMap((ofInterface) => ofInterface ?? []);
     return all.filter(({ scopeid }) => !scopeid).map(({ address }) => address);

@@ -9,7 +9,7 @@ import { Site } from "./machines.ts";
 const site = new Site();
 afterAll(() => site.close());
 
-type Ports = readonly [consul: number, dns: number];
+type Ports = [consul: number, dns: number];
 
 const flagsOf = ([consul, dns]: Ports) => ["--consul", "--consul-port", String(consul), "--dns-port", String(dns)];
 
@@ -26,7 +26,7 @@ function resolve([, port]: Ports): Promise<string> {
 
 it("init and join turn on the Consul API and DNS, and a default token serves the programs of each machine", async () => {
   const [one, agent, late] = [site.add("one"), site.add("agent"), site.add("late")];
-  const reserve = async () => (await reservePorts(2)) as unknown as Ports;
+  const reserve = async () => (await reservePorts(2)) as Ports;
   const [ofOne, ofAgent, ofLate] = [await reserve(), await reserve(), await reserve()];
   const first = await one.setUp("init", ...flagsOf(ofOne));
   const line = first.out.match(/dister join --consul <<< \S+/g)?.at(-1);

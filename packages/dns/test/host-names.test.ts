@@ -3,7 +3,8 @@ import { SeededRng } from "@dister/testing";
 import { NO_LOGGER, type Service } from "@dister/types";
 import packet from "dns-packet";
 import { expect, onTestFinished, test } from "vitest";
-import { type DnsBackend, DnsServer } from "../src/index.ts";
+import { DnsServer } from "../src/index.ts";
+import { fixedBackend } from "./fixed-backend.ts";
 
 const ADDRESSES: Readonly<Record<string, readonly string[]>> = {
   "one.invalid": ["192.0.2.1"],
@@ -19,23 +20,7 @@ function open(hosts: Readonly<Record<string, number>>, addressesMax = 0) {
     });
     return { name, modifyIndex: 1, instances } as unknown as Service;
   });
-  const never = () => () => undefined;
-  const backend: DnsBackend = {
-    sync: async () => undefined,
-    freshness: () => ({ ageMs: 0, isStale: false, isBehind: false }),
-    members: () => [],
-    isPublic: () => true,
-    state: {
-      appliedLogId: () => 1,
-      services: () => services,
-      service: (name) => services.find((one) => one.name === name),
-      machines: () => [],
-      machine: () => undefined,
-      onMachineChange: never,
-      onChange: never,
-      onReset: never,
-    },
-  };
+  const backend = fixedBackend(services);
   const lookup = async (name: string) => ADDRESSES[name]!.map((address) => ({ address }));
   const server = new DnsServer(
     { backend, rng: new SeededRng(1), logger: NO_LOGGER, lookup },

@@ -2,7 +2,8 @@ import { SeededRng } from "@dister/testing";
 import { NO_LOGGER, type Service, type ServiceInstance } from "@dister/types";
 import packet from "dns-packet";
 import { expect, onTestFinished, test } from "vitest";
-import { type DnsBackend, DnsServer } from "../src/index.ts";
+import { DnsServer } from "../src/index.ts";
+import { fixedBackend } from "./fixed-backend.ts";
 
 function service(name: string, given: Partial<ServiceInstance>[]): Service {
   const passing = { port: 80, weight: 100, health: "passing", mode: "active" };
@@ -25,23 +26,7 @@ const SERVICES = [
 
 /** A server on a machine with the address 192.0.2.1. */
 function open(preferredZone: () => string | undefined): DnsServer {
-  const never = () => () => undefined;
-  const backend: DnsBackend = {
-    sync: async () => undefined,
-    freshness: () => ({ ageMs: 0, isStale: false, isBehind: false }),
-    members: () => [],
-    isPublic: () => true,
-    state: {
-      appliedLogId: () => 10_000,
-      services: () => SERVICES,
-      machines: () => [],
-      service: (name) => SERVICES.find((one) => one.name === name),
-      machine: () => undefined,
-      onMachineChange: never,
-      onChange: never,
-      onReset: never,
-    },
-  };
+  const backend = fixedBackend(SERVICES);
   const interfaces = () => [{ address: "192.0.2.1" }];
   const server = new DnsServer(
     { backend, rng: new SeededRng(1), logger: NO_LOGGER, preferredZone, interfaces },

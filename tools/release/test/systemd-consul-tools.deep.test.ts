@@ -76,7 +76,9 @@ describe.skipIf(!CONSUL_PROGRAM || !canBootMachines())("on a cluster from init a
     [server, client] = machines.map((machine) => new Reader(machine)) as [Reader, Reader];
     for (const reader of [server, client]) {
       reader.install(CONSUL_PROGRAM!, "/usr/local/bin/consul");
-      await reader.machine.sh(`mkdir -m 777 ${DIRECTORY}`);
+      // The directory belongs to the user who runs Nomad.
+      await reader.machine.sh(`install -d -m 755 -o nobody ${DIRECTORY}`);
+      expect(await reader.type("stat -c %a .")).toBe("700");
     }
     const invitations = (await server.type("dister init --consul")).match(/dister_join_\S+/g)!;
     await client.type(`dister join --consul <<< ${invitations.at(-1)}`);

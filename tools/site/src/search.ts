@@ -23,6 +23,7 @@ const SYNONYMS = new Map([
   ["env", "environment"],
   ["exceeded", "limit"],
   ["max", "maximum"],
+  ["multiple", "multi"],
   ["rbac", "role"],
   ["ui", "console"],
   ["var", "variable"],

@@ -2,7 +2,7 @@
 
 import { DisterError } from "@dister/types";
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
 import { applicationProblem } from "./records/application.ts";
 import { HOSTS_RULE, isSshHost, SSH_HOST } from "./settings/hosts.ts";
 import { PROCESS_TYPE, type Settings, SHARED_SETTINGS, settingsProblem } from "./settings/settings.ts";

@@ -168,6 +168,12 @@ it("reading a key from a secured node loads neither zod nor the fetch of Node.js
   expect(await loadedBy("snapshot", "save", "backup.dister")).toContain("zod");
 });
 
+// `import { z }` and any value of `z.core` make the bundler keep all of zod, whose translations have 300 KB.
+it.each(["dister.cjs", "disterd.cjs"])("%s has the messages of zod only in English", (bundle) => {
+  const text = readFileSync(join(prefix, "lib/node_modules/dister/dist", bundle), "utf8");
+  expect(["Invalid input", "Ongeldige invoer"].filter((message) => text.includes(message))).toEqual(["Invalid input"]);
+});
+
 it("a running node and a running dister run can use all their parts after npm has removed their package", async () => {
   const { env: nodeEnv, config } = await stoppedNode();
   const env = { ...nodeEnv, DISTER_KEYPAIR_DIR: join(work, "keypairs") };

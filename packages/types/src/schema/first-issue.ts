@@ -20,7 +20,7 @@ export function parseUntilIssue<S extends Schema>(schema: S, input: unknown, des
   const context = { async: false, abortEarly: true };
   const { value, issues } = schema._zod.run({ value: input, issues: [] }, context) as z.core.ParsePayload<z.output<S>>;
   if (issues.length === 0) return { data: value };
-  return { issue: z.core.util.finalizeIssue(issues[0]!, { error: describe }, z.config()) };
+  return { issue: z.util.finalizeIssue(issues[0]!, { error: describe }, z.config()) };
 }
 
 /**
@@ -31,14 +31,14 @@ function prepare(schema: Schema): void {
   if (PREPARED.has(schema)) return;
   PREPARED.add(schema);
   // A plain union reports the issue of the one option that has not stopped, so its options must stay as they are.
-  if (schema instanceof z.core.$ZodUnion && !(schema instanceof z.core.$ZodDiscriminatedUnion)) return;
+  if (schema instanceof z.ZodUnion && !(schema instanceof z.ZodDiscriminatedUnion)) return;
   const { def } = schema._zod;
   // No regular expression or refinement runs on a text that is too long.
   for (const { _zod: check } of def.checks ?? []) if (check.def.check === "max_length") check.def.abort = true;
-  if (schema instanceof z.core.$ZodArray) stopAtInvalid(schema._zod.def.element);
-  const shape = schema instanceof z.core.$ZodObject ? schema._zod.def.shape : {};
+  if (schema instanceof z.ZodArray) stopAtInvalid(schema._zod.def.element);
+  const shape = schema instanceof z.ZodObject ? schema._zod.def.shape : {};
   for (const part of [...Object.values(def), ...Object.values(shape)].flat())
-    if (part instanceof z.core.$ZodType) prepare(part);
+    if (part instanceof z.ZodType) prepare(part);
 }
 
 /** Makes an invalid item end its list, and keeps only its first issue. */

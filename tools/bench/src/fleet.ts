@@ -27,14 +27,16 @@ const DELIVERY_MS_MAX = 120_000;
 const subscriberCounts = new Map<string, number>();
 /** Instances that were ended on purpose, until all their subscribers have the event. */
 const ending = new Map<string, { missing: number; readonly resolve: (atMs: number) => void }>();
-const lost = new Set<string>();
+/** Instances whose lease is no longer renewed. Each can have further events, such as the end of its last resort. */
+const abandoned = new Set<string>();
+const gone = new Set<string>();
 let compactedCount = 0;
 
 function onEvent(event: WatchEvent): void {
   if (event.type === "compacted") compactedCount++;
   if (event.type !== "instance" || event.instance !== null) return;
   const end = ending.get(event.id);
-  if (end === undefined) lost.add(event.id);
+  if (end === undefined) gone.add(event.id);
   else if (--end.missing === 0) {
     ending.delete(event.id);
     end.resolve(performance.now());
@@ -113,7 +115,9 @@ async function endOneByOne(programs: readonly FleetProgram[]): Promise<number[]>
 /** The deadlines are counted from the start of the last renewals, which is a little too early. */
 async function measureExpiry(programs: readonly FleetProgram[]): Promise<void> {
   const deadlineMs = performance.now() + ttlMs;
-  const ends = programs.flatMap(({ instances }) => instances.map(delivered));
+  const instances = programs.flatMap((program) => program.instances);
+  for (const { id } of instances) abandoned.add(id);
+  const ends = instances.map(delivered);
   await Promise.all(programs.map((program) => program.abandonLease()));
   await delay(deadlineMs - performance.now());
   await printTimes(`${ends.length} instances expire`, async () =>
@@ -155,7 +159,7 @@ try {
   await measureKill(fleet.slice(0, samples), before.leader);
   const after = await leadership((before.leader + 1) % 3);
   console.log(`elections: ${before.term - first.term} before the kill, ${after.term - before.term} after it`);
-  console.log(`live instances lost: ${lost.size}; watches that started again: ${compactedCount}`);
+  console.log(`live instances lost: ${gone.difference(abandoned).size}; watches that started again: ${compactedCount}`);
 } finally {
   for (const program of fleet) program.close();
   await system.stop();

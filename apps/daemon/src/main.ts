@@ -24,7 +24,7 @@ async function main(): Promise<void> {
   keepDebuggerClosed();
   // This comes before `--version`, with which `dister init` tests the machine before it changes anything.
   assertInstalled();
-  // A blocked disk occupies up to six threads of the pool, whose default size is four. Name lookups get at most half of the pool:
+  // A blocked disk occupies up to seven threads of the pool, whose default size is four. Name lookups get at most half of the pool:
   // six threads for DNS answers, and four more for health checks and peers.
   process.env["UV_THREADPOOL_SIZE"] ??= "20";
   const line = parseCommandLine(argv);

@@ -18,7 +18,14 @@ import {
   writeSync,
 } from "node:fs";
 import { promisify } from "node:util";
-import { type BackgroundFiles, DisterError, type FileHandle, type FilePart, type FileSystem } from "@dister/types";
+import {
+  type BackgroundFiles,
+  DisterError,
+  type DurableWriter,
+  type FileHandle,
+  type FilePart,
+  type FileSystem,
+} from "@dister/types";
 import {
   checkArray,
   checkBytes,
@@ -31,7 +38,9 @@ import {
   invalidArgument,
 } from "@dister/types/internal/arguments";
 import { diskError, syncDirectory, syncDirectoryNow } from "@dister/types/internal/files";
+import { systemClock } from "@dister/types/system";
 import { takeLock } from "./process-lock.ts";
+import { ThreadOnDemand } from "./thread-on-demand.ts";
 import { WriteThread } from "./write-thread.ts";
 
 const FILE_MODE = 0o600;
@@ -43,19 +52,12 @@ const writeAsync = promisify(write);
 const truncateAsync = promisify(ftruncate);
 const fdatasyncAsync = promisify(fdatasync);
 
-/** The asynchronous file operations. They run in the thread pool of Node.js, except that each durable writer has its own thread. */
+/** The asynchronous file operations. They run in the thread pool of Node.js, except that a busy durable writer has its own thread. */
 const BACKGROUND: BackgroundFiles = {
   open: (path, mode) =>
     attemptAsync("open", path, async () => new NodeFileHandle(path, await openAsync(path, flagsOf(mode), FILE_MODE))),
   write: async (file, parts) => ownHandle(file).write(checkedParts(parts)),
-  durableWriter() {
-    const thread = new WriteThread();
-    return {
-      write: async (file, parts) =>
-        ownHandle(file).inBackground("write", (descriptor) => thread.write(descriptor, checkedParts(parts))),
-      close: () => thread.close(),
-    };
-  },
+  durableWriter: () => new NodeDurableWriter(),
   async truncate(file, size) {
     checkInteger("size", size);
     await ownHandle(file).inBackground("truncate", (descriptor) => truncateAsync(descriptor, size));
@@ -117,6 +119,29 @@ export class NodeFileSystem implements FileSystem {
 
   lock(path: string): () => void {
     return attempt("lock", path, () => this.#takeLock(path));
+  }
+}
+
+class NodeDurableWriter implements DurableWriter {
+  readonly #threads = new ThreadOnDemand(() => new WriteThread(), systemClock);
+  #isClosed = false;
+
+  async write(file: FileHandle, parts: readonly FilePart[]): Promise<void> {
+    const handle = ownHandle(file);
+    checkedParts(parts);
+    if (this.#isClosed) {
+      throw new DisterError("DISTER_ERR_DISK", { operation: "write", path: file.path, reason: "the writer is closed" });
+    }
+    await this.#threads.use((thread) =>
+      thread === undefined
+        ? handle.write(parts).then(() => handle.datasync())
+        : handle.inBackground("write", (descriptor) => thread.write(descriptor, parts)),
+    );
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.#threads.close();
   }
 }
 

@@ -26,6 +26,7 @@ export class WriteThread {
   readonly #slots = new Int32Array(new SharedArrayBuffer(Object.keys(SLOT).length * Int32Array.BYTES_PER_ELEMENT));
   readonly #shared = new SharedArrayBuffer(0, { maxByteLength: SHARED_BYTES_MAX });
   readonly #worker: Worker;
+  #isOnline = false;
   #isBusy = false;
   #failure: Error | undefined;
 
@@ -38,12 +39,18 @@ export class WriteThread {
       workerData: { SLOT, slots: this.#slots, shared: this.#shared },
       resourceLimits: { maxYoungGenerationSizeMb: 1 },
     });
+    this.#worker.on("online", () => (this.#isOnline = true));
     this.#worker.on("error", (error: Error) => (this.#failure ??= error));
     this.#worker.on("exit", () => {
       this.#failure ??= new Error("the thread that writes has ended");
       Atomics.notify(this.#slots, SLOT.ended);
     });
     this.#worker.unref();
+  }
+
+  /** False while the thread starts, and if it could not start. */
+  get isReady(): boolean {
+    return this.#isOnline;
   }
 
   /** Resolves when the parts are durable. One call at a time. @throws an error with the `code` and `errno` of the system. */

@@ -13,6 +13,7 @@ import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { keepDebuggerClosed } from "./process/keep-debugger-closed.ts";
 import { keepHeapSmall, letYoungHeapGrow } from "./process/keep-heap-small.ts";
+import { optimizeEarly } from "./process/optimize-early.ts";
 import { shrinkHeap } from "./process/shrink-heap.ts";
 import { VERSION } from "./version.ts";
 
@@ -68,6 +69,7 @@ async function main(): Promise<void> {
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
   letYoungHeapGrow(() => clientCountOf(running));
+  optimizeEarly();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.

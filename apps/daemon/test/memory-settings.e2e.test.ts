@@ -29,6 +29,23 @@ test("an embedded node leaves the memory settings of its host alone, and V8 know
   expect(stderr).toBe("");
 });
 
+/** Calls a function 300 times, and prints whether V8 has optimized it. */
+const CALLING = `
+import { optimizeEarly } from "../src/process/optimize-early.ts";
+if (process.argv[1] === "early") optimizeEarly();
+const sum = ({ one, other }) => one + other;
+for (let count = 0; count < 300; count++) await Promise.resolve({ one: count, other: 1 }).then(sum);
+console.log(%ActiveTierIsMaglev(sum));
+`;
+
+test("with the settings of disterd, V8 optimizes a function that it would otherwise leave alone", async () => {
+  const flags = ["--allow-natives-syntax", "--no-concurrent-recompilation", "--input-type=module"];
+  const run = (mode: string) =>
+    promisify(execFile)(process.execPath, [...flags, "--eval", CALLING, mode], { cwd: import.meta.dirname });
+  expect(await run("early")).toEqual({ stdout: "true\n", stderr: "" });
+  expect(await run("default")).toEqual({ stdout: "false\n", stderr: "" });
+});
+
 /** Creates objects that survive a collection, in many short turns, and prints the MiB of the young generation before and after. */
 const LOADED = `
 import { setImmediate as nextTurn } from "node:timers/promises";

@@ -9,6 +9,8 @@ const { values } = parseArgs({
   options: {
     rounds: { type: "string", default: "15" },
     seconds: { type: "string", default: "0.5" },
+    // The writes before the first round. V8 has compiled all code of a write only after about 30,000.
+    after: { type: "string", default: "2000" },
     // The script of another disterd, which takes the place of etcd.
     against: { type: "string" },
     // Counts timers, promises, copies, and socket writes, which slows the nodes down.
@@ -18,8 +20,8 @@ const { values } = parseArgs({
 const ROLES = ["leader", "follower"] as const;
 type Role = (typeof ROLES)[number];
 const seconds = Number(values.seconds);
-/** Code that runs once for each write needs thousands of writes until it is compiled. */
-const WARM_UP_ROUNDS = 16;
+/** The further writes before the rounds at a follower, which has not forwarded any until then. */
+const FOLLOWER_WRITES = 2_000;
 
 async function portOf({ name, ports }: System, role: Role): Promise<number> {
   for (const port of ports) {
@@ -36,9 +38,11 @@ async function writerAt(system: System, role: Role) {
   return { round: (): Promise<Measured> => measure(system, work, seconds), close: () => client.close() };
 }
 
-async function printRates(systems: readonly System[], role: Role): Promise<void> {
+async function printRates(systems: readonly System[], role: Role, writesBefore: number): Promise<void> {
   const writers = await Promise.all(systems.map((system) => writerAt(system, role)));
-  await alternate(writers, WARM_UP_ROUNDS, (writer) => writer.round());
+  for (const writer of writers) {
+    for (let count = 0; count < writesBefore;) count += (await writer.round()).count;
+  }
   const results = await alternate(writers, Number(values.rounds), (writer) => writer.round());
   console.log(tableRow(`at the ${role}`, ["writes/s", "server us", "ratio"]));
   for (const [at, rounds] of results.entries()) {
@@ -71,7 +75,10 @@ try {
   if (values.against !== undefined) {
     systems.push(await System.dister("other", { ...options, program: [process.execPath, values.against] }));
   } else if (!values.counts) systems.push(await System.etcd());
-  for (const role of ROLES) await (values.counts ? printCounts : printRates)(systems, role);
+  for (const role of ROLES) {
+    if (values.counts) await printCounts(systems, role);
+    else await printRates(systems, role, role === "leader" ? Number(values.after) : FOLLOWER_WRITES);
+  }
 } finally {
   for (const system of systems) await system.stop();
 }

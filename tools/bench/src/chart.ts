@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { ROOT } from "@dister/build";
 import { chartSvg } from "./chart-svg.ts";
 import { cellsOf } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 
 /** Returns a function that looks up a cell of the benchmark's table. */
 function run(benchmark: string, ...options: string[]): (row: string, column: number) => number {
@@ -24,6 +25,7 @@ function versionOf(program: string): string {
   return /\d+\.\d+/.exec(execFileSync(program, ["--version"], { encoding: "utf8" }))![0];
 }
 
+requirePrograms("consul", "etcd", "wrk", "dnsperf");
 const [consul, etcd] = ["consul", "etcd"].map(versionOf);
 const discovery = run("discovery", "--rows=^list \\d+$|key|DNS A, 5", "--rounds=5", "--seconds=1");
 const clients = run("clients", "--systems=dister,etcd", "--cells=put:1,put:64,get:64", "--seconds=1");

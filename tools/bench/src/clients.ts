@@ -5,6 +5,7 @@ import { CELLS, KEYS, type Subject } from "./cells.ts";
 import { checkOut } from "./checkout.ts";
 import { consulLibrary, disterLibrary, etcdLibrary, type Library } from "./libraries.ts";
 import { alternate, fill, type Measured, measure, median, medianRatio, tableRow } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 import { System } from "./systems.ts";
 
 /** Measures what an application gets: each system through the client that its users install. */
@@ -33,6 +34,7 @@ const SYSTEMS: Record<string, { start(): Promise<System>; library(port: number):
 };
 
 const names = values.systems.split(",");
+if (!values.help) requirePrograms(...names.filter((name) => ["etcd", "consul"].includes(name)));
 using checkout = values.against === undefined || values.help ? undefined : checkOut(values.against);
 if (checkout !== undefined) {
   const { root } = checkout;

@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { checkOut } from "./checkout.ts";
 import { alternate, fill, KINDS, type Kind, load, type Measured, median, medianRatio, tableRow } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 import { System } from "./systems.ts";
 
 const USAGE = `pnpm bench cluster [--against etcd|token|million|COMMIT] [--kinds ${KINDS.join(",")}] [--connections 1,64,256]
@@ -21,6 +22,7 @@ const { values } = parseArgs({
 async function main(): Promise<void> {
   if (values.help) return console.log(USAGE);
   const { against } = values;
+  if (against === "etcd") requirePrograms("etcd");
   using checkout =
     against === undefined || ["etcd", "token", "million"].includes(against) ? undefined : checkOut(against);
   const systems: System[] = [];

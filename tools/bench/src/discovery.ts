@@ -13,6 +13,7 @@ import { parseArgs, promisify } from "node:util";
 import { Child, eventually, reservePorts, until } from "@dister/testing/internal";
 import type { BalanceExplanation } from "@dister/types/internal";
 import { alternate, median, tableRow } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 import { CONSUL_SETTINGS, System } from "./systems.ts";
 import { wrk } from "./wrk.ts";
 
@@ -27,6 +28,7 @@ const { values } = parseArgs({
     zones: { type: "boolean", default: false },
   },
 });
+requirePrograms(...(values.zones ? [] : ["consul"]), "wrk", "dnsperf");
 const SIZES = [5, 200];
 /**
  * The services of `--zones`, with the zones that their instances get in turn. The server is in `east`. An answer that stays can be

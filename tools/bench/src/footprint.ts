@@ -9,6 +9,7 @@ import { parseArgs } from "node:util";
 import { Child, reservePorts, until } from "@dister/testing/internal";
 import { consulLibrary } from "./libraries.ts";
 import { alternate, fill, load, median, tableRow } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 import { CONSUL_SETTINGS, memoryMibOf, System } from "./systems.ts";
 
 const BIN = join(import.meta.dirname, "../../../apps/cli/bin");
@@ -23,6 +24,7 @@ const { values } = parseArgs({
   },
 });
 const hasConsul = !values["without-consul"];
+if (hasConsul) requirePrograms("consul");
 const hasEtcd = spawnSync("etcd", ["--version"]).error === undefined;
 const COMMAND_RUNS = 20;
 /** A process counts as idle this long after its start. */
@@ -163,7 +165,6 @@ const PARTS: Record<string, () => Promise<void>> = {
   log: measureLog,
 };
 
-if (hasConsul && spawnSync("consul", ["version"]).error) throw new Error("Install consul, or add --without-consul.");
 console.log(tableRow("", ["dister", hasConsul ? "Consul" : "", hasEtcd ? "etcd" : ""]));
 try {
   for (const part of values.parts.split(",")) {

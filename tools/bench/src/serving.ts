@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { Child, reservePorts, until } from "@dister/testing/internal";
 import { alternate, median, tableRow } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 import { cpuUsOf, memoryMibOf, System } from "./systems.ts";
 import { wrk } from "./wrk.ts";
 
@@ -22,6 +23,7 @@ const { values } = parseArgs({
     against: { type: "string" },
   },
 });
+requirePrograms("nginx", "wrk");
 const DISTER = join(import.meta.dirname, "../../../apps/cli/bin/dister.js");
 const PACKAGES = ["pm2@7.0.4", "express@5.3.0"];
 const PROGRAM = `const express = require("express");

@@ -4,6 +4,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { reservePorts } from "@dister/testing/internal";
 import { fill, keyAt, load, median, VALUE } from "./load.ts";
+import { MASS_CHANGES } from "./mass-changes.ts";
+import { requirePrograms } from "./programs.ts";
 import { System } from "./systems.ts";
 
 /** Measures the longest turn of the event loop in any of three nodes with a large state, for each kind of work. */
@@ -17,6 +19,7 @@ const { values } = parseArgs({
     only: { type: "string", default: "" },
   },
 });
+requirePrograms("curl");
 const PATHS = [
   "/api/v1/keys?limit=1000",
   "/service",
@@ -66,10 +69,13 @@ async function get(path: string): Promise<void> {
   if ((await once(curl, "exit"))[0] !== 0) throw new Error(`GET ${path} failed`);
 }
 
+const term = async (): Promise<number> => JSON.parse(await system.call("/api/v1/cluster/status")).raft.term;
+
 /** @param prepare - by default a registration, so that no reply is cached. */
 async function measure(name: string, work: () => Promise<unknown>, prepare = (): Promise<unknown> => register(0, 1)) {
   if (!new RegExp(values.only).test(name)) return;
   const rounds: number[][] = [];
+  const firstTerm = await term();
   while (rounds.length < Number(values.rounds)) {
     await prepare();
     await system.askProbes<number>();
@@ -80,7 +86,8 @@ async function measure(name: string, work: () => Promise<unknown>, prepare = ():
   const longest = rounds.map((steps) => steps.reduce((a, b) => Math.max(a, b)));
   const all = rounds.flat();
   const times = `${median(longest).toFixed(1)} ms, at most ${Math.max(...longest).toFixed(1)} ms`;
-  console.log(`${name.padEnd(32)} ${times}; ${all.filter((ms) => ms > LONG_MS).length} of ${all.length} too long`);
+  const long = `${all.filter((ms) => ms > LONG_MS).length} of ${all.length} too long`;
+  console.log(`${name.padEnd(32)} ${times}; ${long}; ${(await term()) - firstTerm} elections`);
 }
 
 /** The last node joins again without data. Its start is not measured. */
@@ -114,6 +121,14 @@ try {
       await system.call("/api/v1/batch/set-keys", { large: "v".repeat(100_000) });
   });
   await measure("snapshot for a new member", () => system.ready(2), replaceNode);
+  for (const [name, prepare] of Object.entries(MASS_CHANGES)) {
+    let change: () => Promise<unknown>;
+    const settle = async (): Promise<void> => {
+      change = await prepare(system);
+      await delay(1_000);
+    };
+    await measure(name, () => change(), settle);
+  }
 } finally {
   await system.stop();
 }

@@ -206,10 +206,13 @@ export class System {
     }
   }
 
-  /** Calls the API of the first node of dister: POST with a body, otherwise GET. */
-  async call(path: string, body?: unknown): Promise<string> {
-    const post = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
-    const response = await fetch(`http://127.0.0.1:${this.ports[0]}${path}`, body === undefined ? {} : post);
+  /** Calls the API of the first node of dister: by default POST with a body, otherwise GET. */
+  async call(path: string, body?: unknown, method: string = body === undefined ? "GET" : "POST"): Promise<string> {
+    const content = { headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+    const response = await fetch(`http://127.0.0.1:${this.ports[0]}${path}`, {
+      method,
+      ...(body !== undefined && content),
+    });
     const text = await response.text();
     if (!response.ok) throw new Error(text);
     return text;

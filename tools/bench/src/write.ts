@@ -3,6 +3,7 @@
 import { parseArgs } from "node:util";
 import { disterLibrary, etcdLibrary } from "./libraries.ts";
 import { alternate, keyAt, type Measured, measure, median, medianRatio, tableRow, VALUE } from "./load.ts";
+import { requirePrograms } from "./programs.ts";
 import { System } from "./systems.ts";
 
 const { values } = parseArgs({
@@ -68,6 +69,7 @@ async function printCounts(systems: readonly System[], role: Role): Promise<void
   }
 }
 
+if (values.against === undefined && !values.counts) requirePrograms("etcd");
 const systems: System[] = [];
 try {
   const options = values.counts ? ({ probe: "count-probe.ts" } as const) : {};

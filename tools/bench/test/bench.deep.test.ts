@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { ROOT } from "@dister/build";
 import { expect, test } from "vitest";
+import { LINES } from "../src/sweep/lines.ts";
 
 async function bench(name: string, options: readonly string[], env = process.env): Promise<string> {
   const script = new URL(`../src/${name}.ts`, import.meta.url).pathname;
@@ -22,6 +23,39 @@ test("a short benchmark through the client prints a row per cell, with its log e
   const stdout = await bench("clients", options);
   expect(stdout.match(/^[\w-]+:\d+, dister( +[\d.]+){6}$/gm)).toHaveLength(6);
   expect(stdout).toMatch(/^get:4, dister .* 0\.0\d$/m);
+});
+
+test("every call of the sweep succeeds at both sizes", async () => {
+  const stdout = await bench("sweep/main", ["--rounds=1", "--seconds=0"]);
+  const [lines = ""] = stdout.split("The worst costs");
+  expect(lines.match(/( +[\d.]+){5}$/gm)).toHaveLength(LINES.length);
+});
+
+test("the sweep prints the ratios to another checkout", async () => {
+  expect(await bench("sweep/main", ["--rows=http kv.get", `--against=${ROOT}`])).toMatch(/^http kv.get( +[\d.]+){7}$/m);
+});
+
+test("a short search for stalls has a row for each change of many instances", async () => {
+  const options = ["--keys=100", "--services=100", "--rounds=1", "--seconds=0", "--only=instances|leases"];
+  expect((await bench("stalls", options)).match(/ too long; \d+ elections$/gm)).toHaveLength(5);
+});
+
+test.each([
+  ["chart", [], "consul, etcd, wrk, dnsperf"],
+  ["clients", [], "etcd, consul"],
+  ["cluster", ["--against=etcd"], "etcd"],
+  ["discovery", [], "consul, wrk, dnsperf"],
+  ["footprint", [], "consul"],
+  ["write", [], "etcd"],
+  ["serving", [], "nginx, wrk"],
+  ["stalls", [], "curl"],
+  ["aging/main", [], "consul"],
+  ["failures/main", [], "consul"],
+  ["releases/main", ["--real"], "nginx"],
+  ["redmine/main", [], "nginx"],
+])("%s names its missing programs, and ends", async (name, options, missing) => {
+  const stderr = expect.stringContaining(`needs on the PATH: ${missing}\n`);
+  await expect(bench(name, options, { PATH: "/nonexistent" })).rejects.toMatchObject({ code: 2, stderr });
 });
 
 test("a short measurement of starts and failures prints a line per time", async () => {

@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { tableRow } from "../load.ts";
+import { requirePrograms } from "../programs.ts";
 import { memoryMibOf } from "../systems.ts";
 import { type Cluster, DISTERD, lossCount, SERVER_COUNT, startConsul, startDister } from "./cluster.ts";
 import { plotSvg } from "./plot-svg.ts";
@@ -20,6 +21,7 @@ const { values } = parseArgs({
     plot: { type: "string" },
   },
 });
+if (!values["without-consul"]) requirePrograms("consul");
 /** Minute 0 shows nodes that have been idle for this long since their start. */
 const IDLE_MS = 30_000;
 

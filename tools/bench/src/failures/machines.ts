@@ -13,6 +13,8 @@ import {
   WEB_SERVICE,
 } from "../../../chaos/src/lan.ts";
 
+export const CONSUL_PROGRAM: string = process.env["CONSUL_PROGRAM"] || "consul";
+
 export const CONSUL_PORTS = { http: 9500, dns: 9600 };
 export const POLL_MS = 50;
 const CHECK_INTERVAL_MS = 2_000;
@@ -50,8 +52,7 @@ export async function startConsul(machine: LanMachine): Promise<Child> {
     dns_config: { udp_answer_limit: 10 },
     disable_update_check: true,
   });
-  const program = process.env["CONSUL_PROGRAM"] || "consul";
-  const consul = machine.run([program, "agent", "-config-file=consul.json", "-config-dir=services"]);
+  const consul = machine.run([CONSUL_PROGRAM, "agent", "-config-file=consul.json", "-config-dir=services"]);
   await consul.prints(/agent running/);
   return consul;
 }

@@ -6,9 +6,10 @@ import { parseArgs } from "node:util";
 import { ROOT } from "@dister/build";
 import { Child } from "@dister/testing/internal";
 import { runOnLan } from "../../../chaos/src/lan.ts";
+import { requirePrograms } from "../programs.ts";
 import { measureDeadAddresses } from "./dead-addresses.ts";
 import { countFalseAlarms } from "./false-alarms.ts";
-import { boot, startAgents } from "./machines.ts";
+import { boot, CONSUL_PROGRAM, startAgents } from "./machines.ts";
 import { measureSites } from "./sites.ts";
 
 const { values } = parseArgs({
@@ -31,6 +32,7 @@ async function countLostRequests(minutes: string): Promise<void> {
   }
 }
 
+if (values["cut-off"] === undefined) requirePrograms(CONSUL_PROGRAM);
 if (values["cut-off"] !== undefined) await countLostRequests(values["cut-off"]);
 else if (values.sites)
   await runOnLan({ servers: 3, clients: 4 }, (lan) => measureSites(lan, { rows: new RegExp(values.rows) }));

@@ -1,7 +1,7 @@
 // Measures what machines cost their three servers, on ordinary days and on bad ones. docs/internals/performance.md describes it.
 
-import { existsSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { ROOT } from "@dister/build";
@@ -78,7 +78,6 @@ if (days.some(cutsNetwork) && !hasOwnNetwork()) {
 } else await run();
 
 function rootOf(source: string): string {
-  if (existsSync(join(source, "package.json"))) return resolve(source);
   return installed.getOrInsertComputed(source, () => checkouts.use(checkOut(source)).root);
 }
 

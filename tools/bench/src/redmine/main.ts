@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
 import { readApplication, readWithLists } from "@dister/deploy/internal/browser";
+import { requirePrograms } from "../programs.ts";
 import { System } from "../systems.ts";
 import { seedDatabase } from "./copy.ts";
 import { RELEASES, type Release } from "./releases.ts";
@@ -26,6 +27,7 @@ const { values, positionals } = parseArgs({
   },
 });
 
+requirePrograms("nginx");
 const directory = mkdtempSync(join(tmpdir(), "dister-redmine-"));
 console.log(`The sites and their logs stay in ${directory}.`);
 const database = await seedDatabase(join(directory, "seed"));

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
 import { connect } from "@dister/client";
+import { requirePrograms } from "../programs.ts";
 import { System } from "../systems.ts";
 import { selectCases } from "./cases.ts";
 import { runForReal } from "./real-run.ts";
@@ -34,6 +35,7 @@ type Runner = (plan: RunPlan) => Promise<Outcome>;
 
 const cases = [...new Set(values.cases.split(",").flatMap(selectCases))];
 const loads = values.loads.split(",").map(parseLoad);
+if (values.real) requirePrograms("nginx");
 const runCount = Number(values.runs ?? (values.verbose || values.real ? 1 : 10));
 const jobCount = Number(values.jobs);
 const firstSeed = Number(values.seed);

@@ -360,7 +360,7 @@ describe("C2: the outcome of a failed write", () => {
   );
 
   test("C2: with a port that fetch blocks the write was not applied, and the message names the reason", async () => {
-    const error = await errorOf(fastClient(["http://127.0.0.1:6000"], { retries: 1 }).client.kv.set("a", "1"));
+    const error = await errorOf(fastClient(["http://127.0.0.1:6000"], { retries: 1, fetch }).client.kv.set("a", "1"));
     expect(error.code).toBe("DISTER_ERR_PEER_UNREACHABLE");
     expect(error.message).toContain("fetch() refuses to connect to this port");
     expect(error.message).toContain("127.0.0.1:6000");

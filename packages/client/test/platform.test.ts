@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 /** The platforms, and the parts of the platform of Node.js. */
-const PLATFORM_FILES = /(-platform|light-fetch|stop-signals|supervision|verified-node)\.ts$/;
+const PLATFORM_FILES = /(-platform|api-fetch|kept-agents|light-fetch|stop-signals|supervision|verified-node)\.ts$/;
 
 test("only the platforms use Node.js, time, and random numbers, so that the client runs in browsers and in the simulator", () => {
   const directory = new URL("../src/", import.meta.url);

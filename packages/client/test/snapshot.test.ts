@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, request, type ServerResponse } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { ManualClock } from "@dister/testing";
@@ -10,7 +10,7 @@ import { NODE_HEADERS } from "./fake-node.ts";
 
 describe.each([
   ["the fetch of Node.js", fetch],
-  ["the light fetch", lightFetch(request)],
+  ["the light fetch", lightFetch()],
 ])("the download of a backup with %s", (_name, fetch) => {
   /** Starts a download whose node is the test, and reads its first chunk. */
   async function download(signal?: AbortSignal) {

@@ -1,9 +1,7 @@
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
-import http from "node:http";
-import https from "node:https";
 import { hostname } from "node:os";
 import { type Client, type ClientOptions, connect as connectClient, type WriteOptions } from "@dister/client";
-import { lightFetch } from "@dister/client/internal";
+import { keptAgent, lightFetch } from "@dister/client/internal";
 import { verifiedFetch } from "@dister/client/internal/node";
 import { localNodeKeyPath } from "@dister/model/access";
 import { decodeText, fileProblem } from "@dister/model/text";
@@ -47,8 +45,6 @@ const NODE_TOKEN_PATH = "/etc/dister/node.token";
 
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
 const ROUNDS = 4;
-/** The options of the global agents of Node.js. */
-const KEEP_ALIVE = { keepAlive: true, timeout: 5_000 };
 
 /**
  * API addresses from `--api`, else from `DISTER_URL`, else that of the local node.
@@ -102,18 +98,11 @@ export function connect(
 }
 
 /**
- * Returns the `fetch` of a command. Loopback gets an agent of its own, because with NODE_USE_ENV_PROXY=1 the global agents send every
+ * Returns the `fetch` of a command. Only other machines get the global agents, because with NODE_USE_ENV_PROXY=1 these send every
  * request to the proxy, with its token.
  */
 function fetchThrough(tunnel: Tunnel | undefined): typeof fetch {
-  const directAgents = new Map<object, http.Agent>();
-  return lightFetch((url, request) => {
-    const { protocol, hostname: host } = new URL(url);
-    const scheme = protocol === "https:" ? https : http;
-    if (tunnel !== undefined || !isLoopback(host)) return scheme.request(url, { ...request, agent: tunnel });
-    const agent = directAgents.getOrInsertComputed(scheme, () => new scheme.Agent(KEEP_ALIVE));
-    return scheme.request(url, { ...request, agent });
-  });
+  return lightFetch((url) => tunnel ?? (isLoopback(url.hostname) ? keptAgent(url) : undefined));
 }
 
 /** Returns the token with which this user would call these addresses, or an empty text. */

@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
-import { request } from "node:http";
 import { relative, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
@@ -210,8 +209,8 @@ async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Pro
       timeoutMs: 1_000,
       retries: 0,
       transport: "http",
-      // The nodes are on this machine, so avoid the global agent, which may use a proxy.
-      fetch: lightFetch((to, options) => request(to, { ...options, agent: false })),
+      // The nodes are on this machine, so use no proxy.
+      fetch: lightFetch(),
       platform: WITHOUT_CREDENTIALS,
     }),
   );

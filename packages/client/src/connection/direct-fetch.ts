@@ -19,6 +19,12 @@ export const directFetch: typeof fetch = (input, init) => {
   return globalThis.fetch(input, { ...init, dispatcher } as RequestInit);
 };
 
+/** Whether the global `fetch` connects through anything but a plain agent, such as a proxy. */
+export function hasSpecialDispatcher(): boolean {
+  const dispatcher: object | undefined = Reflect.get(globalThis, GLOBAL_DISPATCHER);
+  return dispatcher !== undefined && dispatcher.constructor.name !== "Agent";
+}
+
 function dispatcherFor(input: Parameters<typeof fetch>[0]): object | undefined {
   const { constructor: dispatcherClass } = Object(Reflect.get(globalThis, GLOBAL_DISPATCHER));
   if (dispatcherClass.name !== "EnvHttpProxyAgent") return undefined;

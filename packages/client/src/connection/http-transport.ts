@@ -44,7 +44,7 @@ export class HttpTransport implements Transport {
   }
 
   close(): void {
-    // There is nothing to close, because the platform's `fetch` owns the connections.
+    // There is nothing to close, because the platform owns the connections.
   }
 
   async #request({ call, url, token }: Attempt, signal: AbortSignal): Promise<Outcome> {

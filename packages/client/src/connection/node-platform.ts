@@ -16,6 +16,7 @@ import { isDisterError } from "@dister/types";
 import { isLoopback } from "@dister/types/internal/addresses";
 import { assertPrivatePath, readPrivateFile, replaceFile } from "@dister/types/internal/files";
 import WebSocket from "ws";
+import { apiFetch } from "./api-fetch.ts";
 import type { CallParts } from "./caller.ts";
 import { directFetch } from "./direct-fetch.ts";
 import { FallbackTransport, type Link } from "./fallback-transport.ts";
@@ -40,6 +41,7 @@ export const platform: Platform = {
   rng: { next: () => Math.random() },
   env: process.env,
   fetch: directFetch,
+  apiFetch,
   showsRedirects: true,
   programName: () => `${basename(process.argv[1] ?? "node")}@${hostname()}`,
   uniqueId: () => randomUUID(),

@@ -9,6 +9,8 @@ export interface Platform {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Sends HTTP requests. */
   readonly fetch: typeof globalThis.fetch;
+  /** Takes the place of `fetch` for the requests to nodes, unless `fetch` has been replaced. Not available in browsers. */
+  readonly apiFetch?: typeof globalThis.fetch;
   /** Whether `fetch` returns the location of a redirect that it does not follow. Browsers hide it. */
   readonly showsRedirects: boolean;
   /** Returns the default name of a client. */

@@ -106,6 +106,7 @@ const PLATFORM_PARTS = [
   "rng",
   "env",
   "fetch",
+  "apiFetch",
   "showsRedirects",
   "programName",
   "uniqueId",
@@ -156,9 +157,9 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
 }
 
 /** Decides how to reach one node. If a file exists to verify the node, the URL changes to https, and plain http is never tried. */
-function accessTo(given: string, { caFile, fetch }: ClientOptions, platform: Platform) {
+function accessTo(given: string, { caFile, fetch, platform: replaced }: ClientOptions, platform: Platform) {
   const trustFile = caFile ?? platform.localTrustFile?.(given) ?? platform.env["DISTER_CA_FILE"];
-  if (!trustFile) return { url: given, fetch: fetch ?? platform.fetch };
+  if (!trustFile) return { url: given, fetch: fetch ?? replaced?.fetch ?? platform.apiFetch ?? platform.fetch };
   if (platform.verifiedFetch === undefined)
     throw invalid("caFile", trustFile, "none in a browser", "the option caFile cannot be used in a browser");
   return { url: given.replace(/^http:/, "https:"), trustFile, fetch: fetch ?? platform.verifiedFetch(trustFile) };

@@ -4,7 +4,7 @@
 import { createPublicKey, verify } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { Agent, type RequestOptions, request } from "node:https";
+import { Agent, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { localNodeKeyPath } from "@dister/model/access";
@@ -13,6 +13,7 @@ import { DisterError } from "@dister/types";
 import { memberProblem } from "@dister/types/internal";
 import { isLoopback } from "@dister/types/internal/addresses";
 import { isUnconnected } from "./http-transport.ts";
+import { KEEP_ALIVE } from "./kept-agents.ts";
 import { lightFetch } from "./light-fetch.ts";
 import { invalid } from "./settings.ts";
 
@@ -21,8 +22,6 @@ import { invalid } from "./settings.ts";
  * longer.
  */
 const HANDSHAKE_MS = 30_000;
-/** An unused connection is closed after this time, as `fetch` does it. */
-const IDLE_MS = 4_000;
 /** The oldest versions that are known to verify a node. Bun 1.2 ignores the connection of an agent, and trusts the public CAs. */
 const VERIFYING_RUNTIMES = { bun: "1.5", deno: "2.9" };
 
@@ -75,7 +74,7 @@ export class VerifyingAgent extends Agent {
   readonly #trust: Trust;
 
   constructor(trust: Trust) {
-    super({ keepAlive: true, timeout: IDLE_MS });
+    super(KEEP_ALIVE);
     for (const [runtime, oldest] of Object.entries(VERIFYING_RUNTIMES)) {
       const version = process.versions[runtime];
       if (version !== undefined && version.localeCompare(oldest, "en", { numeric: true }) < 0)
@@ -97,7 +96,7 @@ export class VerifyingAgent extends Agent {
 /** Returns a function for the HTTP transport that sends requests only to a verified node. */
 export function verifiedFetch(trust: Trust): typeof fetch {
   const agent = new VerifyingAgent(trust);
-  return lightFetch((url, options) => request(url, { ...options, agent }));
+  return lightFetch(() => agent);
 }
 
 /**

@@ -1,17 +1,17 @@
 // Discovery as programs in any language use it: one server of dister beside one of Consul, and dister's own API beside a bare
-// `node:http` server. It needs consul, wrk, and dnsperf on the PATH. With `--zones`, it compares a server that prefers its zone
+// `node:http` server. It needs consul and wrk on the PATH. With `--zones`, it compares a server that prefers its zone
 // with one that has no zones, and needs no consul.
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import { parseArgs, promisify } from "node:util";
+import { parseArgs } from "node:util";
 import { Child, eventually, reservePorts, until } from "@dister/testing/internal";
 import type { BalanceExplanation } from "@dister/types/internal";
+import { askDns, type DnsQuestion } from "./dns-load.ts";
 import { alternate, median, tableRow } from "./load.ts";
 import { requirePrograms } from "./programs.ts";
 import { CONSUL_SETTINGS, System } from "./systems.ts";
@@ -30,6 +30,7 @@ const { values } = parseArgs({
 });
 requirePrograms(...(values.zones ? [] : ["consul"]), "wrk", "dnsperf");
 const SIZES = [5, 200];
+const DNS_TYPES = ["A", "SRV"] as const;
 /**
  * The services of `--zones`, with the zones that their instances get in turn. The server is in `east`. An answer that stays can be
  * shorter than one without zones, so the service whose answers leave shows the cost of the decision alone.
@@ -54,7 +55,6 @@ interface Ports {
 /** Returns a rate for each second. */
 type Measure = (ports: Ports) => Promise<number>;
 
-const run = promisify(execFile);
 const directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const agent = new Agent({ keepAlive: true, maxFreeSockets: WATCHER_COUNT });
 let changeCount = 0;
@@ -101,17 +101,8 @@ function requests(path: string, ...options: string[]): Measure {
   return async ({ http }) => (await wrk(`http://127.0.0.1:${http}${path}`, values.seconds, options)).perSecond;
 }
 
-function questions(question: string): Measure {
-  return async ({ dns }) => {
-    const options = [
-      "-s127.0.0.1",
-      `-p${dns}`,
-      `-l${values.seconds}`,
-      "-q16",
-      `-d${file("questions", `${question}\n`)}`,
-    ];
-    return Number(/NOERROR (\d+)/.exec((await run("dnsperf", options)).stdout)![1]) / Number(values.seconds);
-  };
+function questions(service: string, type: DnsQuestion["type"]): Measure {
+  return ({ dns }) => askDns(dns!, { name: `${service}.service.consul`, type }, Number(values.seconds));
 }
 
 async function listsDuringChanges(ports: Ports): Promise<number> {
@@ -183,7 +174,7 @@ async function compareWithRivals(): Promise<void> {
         ["get a key", requests("/v1/kv/a")],
         ["put a key", requests("/v1/kv/b", "-s", file("put.lua", PUT_SCRIPT))],
         ...SIZES.flatMap((size) =>
-          ["A", "SRV"].map((type) => [`DNS ${type}, ${size}`, questions(`s${size}.service.consul ${type}`)] as const),
+          DNS_TYPES.map((type) => [`DNS ${type}, ${size}`, questions(`s${size}`, type)] as const),
         ),
       ],
     );
@@ -236,7 +227,7 @@ async function compareZones(): Promise<void> {
   };
   try {
     const rows = ZONED_SERVICES.flatMap(({ name }) => [
-      ...["A", "SRV"].map((type) => [`DNS ${type}, ${name}`, questions(`${name}.service.consul ${type}`)] as const),
+      ...DNS_TYPES.map((type) => [`DNS ${type}, ${name}`, questions(name, type)] as const),
       [`balance, ${name}`, requests(`/api/v1/services/${name}/balance`)] as const,
     ]);
     await compare(["zones", "plain"], [await start(true), await start(false)], rows);

@@ -134,7 +134,7 @@ test("after a pause, a client node with a full cache answers every DNS query", a
 });
 
 const consul = process.env["CONSUL_PROGRAM"];
-test.skipIf(consul === undefined || ["wrk", "dnsperf"].some((name) => spawnSync(name, ["-h"]).error))(
+test.skipIf(consul === undefined || spawnSync("wrk", ["-h"]).error !== undefined)(
   "a short comparison with Consul prints a ratio for each kind of request",
   async () => {
     const options = ["--rows=wakes|put|A, 5|balance", "--rounds=1", "--seconds=1"];
@@ -160,7 +160,7 @@ test.skipIf(!canRunLan)("after each failure, dister and Consul come to return on
   expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(3 * 5);
 });
 
-test.skipIf(["wrk", "dnsperf"].some((name) => spawnSync(name, ["-h"]).error))(
+test.skipIf(spawnSync("wrk", ["-h"]).error !== undefined)(
   "a short comparison with and without zones prints a ratio for DNS and for balancing",
   async () => {
     const stdout = await bench("discovery", ["--zones", "--rows=2000", "--rounds=1", "--seconds=1"]);

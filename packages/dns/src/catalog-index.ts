@@ -13,6 +13,7 @@ import type { DnsCatalog } from "./zone-options.ts";
  * endpoints at that node.
  */
 export class CatalogIndex {
+  readonly #state: DnsCatalog["state"];
   readonly #members: Backend["members"];
   readonly #services: ServiceIndex;
   readonly #nodes: CatalogNodes;
@@ -23,6 +24,7 @@ export class CatalogIndex {
   #knownMembers: readonly Member[] = [];
 
   constructor(state: DnsCatalog["state"], members: Backend["members"]) {
+    this.#state = state;
     this.#members = members;
     // These three listen first, so that they are up to date when the listeners below read them.
     this.#services = new ServiceIndex(state, keysOf);
@@ -40,8 +42,9 @@ export class CatalogIndex {
   /** @param name - in lower case. */
   service(name: string): Service | undefined {
     // Prefer the exact name: names that differ only in case are different services, possibly of different teams.
-    const all = this.#services.get(`name ${name}`);
-    return all.find((one) => one.name === name) ?? all[0];
+    const names = this.#services.names(`name ${name}`);
+    const chosen = names.includes(name) ? name : names.sort()[0];
+    return chosen === undefined ? undefined : this.#state.service(chosen);
   }
 
   /** Returns the services that have an instance at an address. @param hex - its bytes. */

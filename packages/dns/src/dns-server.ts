@@ -2,11 +2,11 @@ import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { TurnScheduler } from "@dister/model/scheduling";
+import { TurnBatch, TurnScheduler } from "@dister/model/scheduling";
 import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types";
 import { isLoopback, OwnAddresses } from "@dister/types/internal/addresses";
 import { systemClock } from "@dister/types/system";
-import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
+import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, type Resolution, TCP_BYTES, udpBytesOf } from "./message.ts";
 import { NameCache } from "./name-cache.ts";
 import { ReplyRates } from "./reply-rates.ts";
 import { ownAddresses, type SendReply, UdpSockets } from "./udp-sockets.ts";
@@ -73,6 +73,7 @@ export class DnsServer {
   readonly #ownAddresses: OwnAddresses;
   /** The open TCP connections with their remote addresses, oldest first. */
   readonly #connections = new Map<Socket, string>();
+  readonly #arrived = new TurnBatch();
   #udp: UdpSockets | undefined;
   #pending = 0;
 
@@ -100,7 +101,7 @@ export class DnsServer {
     const { address, port } = this.#tcp.address() as AddressInfo;
     const onError = (error: Error): void => this.#components.logger.warn("DNS socket failed", { error });
     this.#tcp.on("error", onError);
-    const onMessage = (bytes: Buffer, from: RemoteInfo, send: SendReply): void => void this.#receive(bytes, from, send);
+    const onMessage = (bytes: Buffer, from: RemoteInfo, send: SendReply): void => this.#receive(bytes, from, send);
     this.#udp = new UdpSockets({ clock: this.#clock, onMessage, onError }, address, port);
     await this.#udp.listen();
     return port;
@@ -126,8 +127,8 @@ export class DnsServer {
     const limited = transport === "udp" ? sender : undefined;
     const udpBytesMax = this.#options.udpBytesMax || (isLocal ? LOOPBACK_UDP_BYTES : LIMITS.dnsUdpBytesMax);
     const bytesMax = transport === "tcp" ? TCP_BYTES : udpBytesOf(query, udpBytesMax);
-    const replyWith = (content: Parameters<typeof encodeReply>[1], allowed = bytesMax): Buffer => {
-      const reply = encodeReply(query, content, { transport, bytesMax: allowed });
+    const replyWith = (content: Resolution, allowed = bytesMax, isStale = false): Buffer => {
+      const reply = encodeReply(query, content, { transport, bytesMax: allowed, isStale });
       this.#components.onAnswer?.(transport, RCODE_NAMES[content.rcode]!, (this.#clock.nowMs() - startMs) / 1_000);
       return reply;
     };
@@ -145,7 +146,7 @@ export class DnsServer {
       // Answer SERVFAIL if the state is unreliable. Few resolvers heed the mark of a stale answer, but all ask their next server
       // after a failure.
       const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);
-      const reply = replyWith(isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale });
+      const reply = isUnreliable ? replyWith({ rcode: RCODE.servFail }) : replyWith(resolution, bytesMax, isStale);
       if (limited !== undefined) this.#rates.add(limited, reply.length);
       return reply;
     } catch (error) {
@@ -154,12 +155,16 @@ export class DnsServer {
     }
   }
 
-  async #receive(bytes: Buffer, { address, port }: RemoteInfo, send: SendReply): Promise<void> {
+  #receive(bytes: Buffer, { address, port }: RemoteInfo, send: SendReply): void {
     // Drop a query from port 0, which only a forged sender has. Sending a reply there would throw.
     if (port === 0) return;
     if (this.#pending >= LIMITS.dnsPendingMax) return this.#components.onLimit?.("dnsPendingMax");
     this.#pending++;
-    const reply = await this.answer(bytes, "udp", address);
+    this.#arrived.add(() => void this.#reply(bytes, address, send));
+  }
+
+  async #reply(bytes: Buffer, sender: string, send: SendReply): Promise<void> {
+    const reply = await this.answer(bytes, "udp", sender);
     const done = (): void => void this.#pending--;
     if (reply === undefined) done();
     else send(reply, done);

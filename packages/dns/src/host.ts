@@ -1,6 +1,9 @@
 import { isIPv4, isIPv6 } from "node:net";
 import type { Rng } from "@dister/types";
 
+/** Labels of 1 to 63 printable ASCII characters, with dots between them. */
+const LABELS = /^[ -\-/-~]{1,63}(?:\.[ -\-/-~]{1,63})*$/;
+
 /** The address of an instance or a node, as the type and the data of a DNS record. */
 export interface Host {
   readonly type: "A" | "AAAA" | "CNAME";
@@ -80,7 +83,7 @@ function keyOf({ type, data }: Host): string {
 
 /** Whether a name is valid in DNS. Check this before encoding a name, because the codec does not verify lengths. */
 export function isDnsName(name: string): boolean {
-  return name.length <= 253 && name.split(".").every((label) => /^[ -~]{1,63}$/.test(label));
+  return name.length <= 253 && LABELS.test(name);
 }
 
 /** Parses an address or a name. Returns undefined for text that no record can contain. */

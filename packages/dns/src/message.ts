@@ -1,10 +1,10 @@
 import packet, { type Answer, type OptAnswer, type Question } from "dns-packet";
 import { isDnsName } from "./host.ts";
+import { HEADER_BYTES, ReplyBytes } from "./reply-bytes.ts";
 
 /** The response codes of DNS (RFC 1035 §4.1.1, RFC 6891 §9). */
 export const RCODE = Object.freeze({ ok: 0, formErr: 1, servFail: 2, nxDomain: 3, notImp: 4, refused: 5, badVers: 16 });
 
-const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x8000;
 const OPCODE_BITS = 0x7800;
 /** The longest query that is accepted. Even a question with every option of EDNS is far shorter. */
@@ -34,13 +34,18 @@ export type Item = readonly [answer: Answer, ...additionals: Answer[]];
 export interface Resolution {
   readonly rcode: number;
   /** The answers. They are generated lazily, so only those that fit into the reply are built. */
-  readonly items?: Iterable<Item>;
+  readonly items?: Iterable<Item> | undefined;
   /** The SOA record to send if the reply has no answers (RFC 2308). */
-  readonly soa?: Answer;
-  /** True if the answers may be outdated. The reply then marks them as stale, and resolvers must not cache them. */
-  readonly isStale?: boolean;
+  readonly soa?: Answer | undefined;
   /** True if the name is denied because the asker may not read it. */
-  readonly isProhibited?: boolean;
+  readonly isProhibited?: boolean | undefined;
+}
+
+interface ReplyOptions {
+  readonly transport: "udp" | "tcp";
+  readonly bytesMax: number;
+  /** True if the answers may be outdated. The reply then marks them as stale, and resolvers must not cache them. */
+  readonly isStale: boolean;
 }
 
 /**
@@ -83,52 +88,50 @@ export function udpBytesOf({ edns }: Query, limit: number): number {
  */
 export function encodeReply(
   { id, flags, question, edns }: Query,
-  { rcode, items = [], soa, isStale, isProhibited }: Resolution,
-  { transport, bytesMax }: { readonly transport: "udp" | "tcp"; readonly bytesMax: number },
+  resolution: Resolution,
+  { transport, bytesMax, isStale }: ReplyOptions,
 ): Buffer {
-  const questions = question === undefined ? [] : [question];
-  const opt = edns
-    ? [
-        {
-          type: "OPT",
-          name: ".",
-          udpPayloadSize: QUERY_BYTES_MAX,
-          extendedRcode: rcode >> 4,
-          // A reply repeats the DO bit of its query, also from a zone without signatures (RFC 3225 §3).
-          flags: edns.flags & packet.DNSSEC_OK,
-          options: [...(isStale ? [STALE_ANSWER] : []), ...(isProhibited ? [PROHIBITED] : [])],
-        } as OptAnswer,
-      ]
-    : [];
+  const { rcode, items = [], soa } = resolution;
+  const reply = new ReplyBytes(question);
+  const opt = edns && optOf(edns, resolution, isStale);
   const answers: Answer[] = [];
   const additionals = new Map<string, Answer>();
-  let left = bytesMax - packet.encodingLength({ questions, additionals: opt });
+  let length = reply.headBytes + (opt ? reply.lengthOf(opt) : 0);
+  let isTruncated = false;
   for (const [answer, ...others] of items) {
-    left -= bytesOf([answer, ...others.filter(({ name }) => !additionals.has(name))]);
-    if (left < 0) break;
-    answers.push(answer);
-    for (const other of others) additionals.set(other.name, other);
+    let needed = length + reply.lengthOf(answer);
+    for (const other of others) if (!additionals.has(other.name)) needed += reply.lengthOf(other);
+    isTruncated = needed > bytesMax;
+    if (isTruncated) break;
+    length = needed;
+    answers.push(isStale ? uncached(answer) : answer);
+    for (const other of others) additionals.set(other.name, isStale ? uncached(other) : other);
   }
+  const hasSoa = answers.length === 0 && !isTruncated && soa !== undefined && length + reply.lengthOf(soa) <= bytesMax;
   const isAuthoritative = rcode === RCODE.ok || rcode === RCODE.nxDomain;
-  return packet.encode({
-    type: "response",
-    id,
-    flags:
-      (flags & (OPCODE_BITS | packet.RECURSION_DESIRED)) |
-      (isAuthoritative ? packet.AUTHORITATIVE_ANSWER : 0) |
-      (left < 0 && transport === "udp" ? packet.TRUNCATED_RESPONSE : 0) |
-      (rcode & 0xf),
-    questions,
-    answers: isStale ? answers.map(uncached) : answers,
-    authorities: answers.length === 0 && soa !== undefined && bytesOf([soa]) <= left ? [soa] : [],
-    additionals: [...(isStale ? [...additionals.values()].map(uncached) : additionals.values()), ...opt],
-  });
+  const replyFlags =
+    (flags & (OPCODE_BITS | packet.RECURSION_DESIRED)) |
+    (isAuthoritative ? packet.AUTHORITATIVE_ANSWER : 0) |
+    ((isTruncated || length > bytesMax) && transport === "udp" ? packet.TRUNCATED_RESPONSE : 0) |
+    (rcode & 0xf);
+  const last = [...additionals.values()];
+  if (opt) last.push(opt);
+  return reply.encode({ id, flags: replyFlags }, [answers, hasSoa ? [soa] : [], last]);
+}
+
+/** Returns the record of EDNS for the reply to a query that has one. */
+function optOf(edns: OptAnswer, { rcode, isProhibited }: Resolution, isStale: boolean): OptAnswer {
+  return {
+    type: "OPT",
+    name: ".",
+    udpPayloadSize: QUERY_BYTES_MAX,
+    extendedRcode: rcode >> 4,
+    // A reply repeats the DO bit of its query, also from a zone without signatures (RFC 3225 §3).
+    flags: edns.flags & packet.DNSSEC_OK,
+    options: [...(isStale ? [STALE_ANSWER] : []), ...(isProhibited ? [PROHIBITED] : [])],
+  } as OptAnswer;
 }
 
 function uncached(answer: Answer): Answer {
   return { ...answer, ttl: 0 } as Answer;
-}
-
-function bytesOf(answers: Answer[]): number {
-  return packet.encodingLength({ answers }) - HEADER_BYTES;
 }

@@ -20,8 +20,13 @@ export type ZoneName =
 
 /** Returns the longest of the domains that contains a name. */
 export function domainOf(name: string, domains: readonly string[]): string | undefined {
-  const dotted = `.${name.toLowerCase()}`;
-  return domains.filter((one) => dotted.endsWith(`.${one}`)).sort((a, b) => b.length - a.length)[0];
+  const lower = name.toLowerCase();
+  let longest: string | undefined;
+  for (const domain of domains) {
+    const contains = lower === domain || (lower.endsWith(domain) && lower.at(-domain.length - 1) === ".");
+    if (contains && domain.length > (longest?.length ?? -1)) longest = domain;
+  }
+  return longest;
 }
 
 export function parseName(name: string, zone: { domains: readonly string[]; datacenter: string }): ZoneName {
@@ -29,9 +34,9 @@ export function parseName(name: string, zone: { domains: readonly string[]; data
   const domain = domainOf(name, zone.domains);
   if (domain === undefined) return { type: "outside", hex: reverseHex(lower) };
   if (lower === domain) return { type: "apex", domain };
-  const labels = lower.slice(0, -domain.length - 1).split(".");
-  if (labels.at(-1) === zone.datacenter) labels.pop();
-  return { domain, ...meaningOf(labels) };
+  const path = lower.slice(0, -domain.length - 1);
+  const [before, last] = splitLast(path);
+  return Object.assign(meaningOf(last === zone.datacenter ? before : path), { domain });
 }
 
 export function subjectOf(name: ZoneName): DnsSubject {
@@ -39,25 +44,32 @@ export function subjectOf(name: ZoneName): DnsSubject {
   return name.type === "outside" && name.hex !== undefined ? "address" : undefined;
 }
 
-function meaningOf(labels: readonly string[]): Meaning {
-  const path = labels.join(".");
-  const subject = labels.slice(0, -1).join(".");
+function meaningOf(path: string): Meaning {
   if (BRANCH.test(path)) return { type: "branch" };
   if (path === "ns") return { type: "ns" };
   // The form `_service._protocol` of RFC 2782.
   const [, service, protocol] = /^_(.+)\._([^.]+)(?:\.service)?$/.exec(path) ?? [];
   if (service !== undefined) return { type: "service", name: service, tag: protocol === "tcp" ? undefined : protocol };
-  switch (labels.at(-1)) {
-    case "service":
+  const [subject, last] = splitLast(path);
+  switch (last) {
+    case "service": {
       // Always read the leading labels as a tag, even if a service has the whole name. Otherwise its team could take over the
       // tagged name of another service.
-      return { type: "service", name: labels.at(-2)!, tag: labels.slice(0, -2).join(".") || undefined };
+      const [tag, name] = splitLast(subject);
+      return { type: "service", name, tag: tag || undefined };
+    }
     case "node":
       return { type: "node", name: subject };
     case "addr":
       return { type: "addr", hex: subject.replace(/-\d+$/, "") };
     default:
       // `eu._tcp` is the name above `_db.eu._tcp`.
-      return { type: labels.at(-1)!.startsWith("_") ? "branch" : "missing" };
+      return { type: last.startsWith("_") ? "branch" : "missing" };
   }
+}
+
+/** Splits a name before its last label. */
+function splitLast(name: string): [before: string, last: string] {
+  const dot = name.lastIndexOf(".");
+  return [name.slice(0, Math.max(dot, 0)), name.slice(dot + 1)];
 }

@@ -60,7 +60,7 @@ interface NamedHosts {
 }
 
 /** An answer from the local state. `named` is present if resolving host names would give a better answer than `items`. */
-type Found = Resolution & { readonly named?: NamedHosts };
+type Found = Resolution & { readonly named?: NamedHosts | undefined };
 
 const MISSING: Resolution = { rcode: RCODE.nxDomain };
 /** The answer for a name that the asker may not read. REFUSED would make glibc give up the other domains of its search list. */
@@ -129,10 +129,10 @@ export class Zone {
 
   async #resolve(question: Question, parsed: ZoneName, step: Step): Promise<Resolution> {
     const { type } = question;
-    const { named, ...resolution } = this.#lookUp(question, parsed, step);
-    if (resolution.items === undefined || type === "CNAME") return resolution;
-    const items = named ? await this.#withNames(named, step) : this.#withTargets(resolution.items, type, step);
-    return { ...resolution, items };
+    const resolution = this.#lookUp(question, parsed, step);
+    const { rcode, items, soa, named } = resolution;
+    if (items === undefined || type === "CNAME") return resolution;
+    return { rcode, soa, items: named ? await this.#withNames(named, step) : this.#withTargets(items, type, step) };
   }
 
   /**
@@ -208,8 +208,9 @@ export class Zone {
       const items: Item[] = [[soa], [{ name, type: "NS", data: `ns.${domain}` }]];
       return { ...found(items.filter(([one]) => type === "ANY" || one.type === type)), soa };
     }
-    const resolution = this.#below(parsed, { name, type, domain, datacenter: this.#options.datacenter, ttl: 0 }, step);
-    return { ...resolution, soa };
+    const asked = { name, type, domain, datacenter: this.#options.datacenter, ttl: 0 };
+    const { rcode, items, isProhibited, named } = this.#below(parsed, asked, step);
+    return { rcode, items, isProhibited, named, soa };
   }
 
   #below(parsed: ZoneName, asked: Asked, step: Step): Found {

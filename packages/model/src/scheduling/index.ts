@@ -1,4 +1,5 @@
-/** Retries with backoff, and the slices of long work. */
+/** Retries with backoff, the slices of long work, and batches of short work. */
 
 export { type Backoff, backoffMs, retry, withJitter } from "./retry.ts";
+export { TurnBatch } from "./turn-batch.ts";
 export { TurnScheduler } from "./turn-scheduler.ts";

@@ -1,6 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { type Clock, DisterError, LIMITS } from "@dister/types";
 import { type AccountUse, type NodeResource, QUOTA_WARNING_PART } from "@dister/types/internal";
+import { Chain, Link } from "./chain.ts";
 
 /** The limits of the process from which a node derives the total of each resource. */
 export interface Capacity {
@@ -100,6 +101,8 @@ export class Holding {
    * even for one that already uses more of the resource.
    */
   yieldsAtMs = Number.POSITIVE_INFINITY;
+  /** Its place among the reservations of its caller. */
+  readonly link: Link<Holding> = new Link(this);
   readonly #accounts: Accounts;
   #budget: Budget | undefined;
 
@@ -185,15 +188,22 @@ export class Holding {
   }
 }
 
-interface Account {
-  used: number;
+class Account {
+  readonly caller: AccountKey;
+  used = 0;
   /** The caller's reservations of this resource, oldest first. */
-  readonly holdings: Set<Holding>;
+  readonly holdings = new Chain<Holding>();
+  readonly link: Link<Account> = new Link(this);
+
+  constructor(caller: AccountKey) {
+    this.caller = caller;
+  }
 }
 
 /**
- * Tracks how much of one resource, such as connections, each caller has reserved. A caller has an account here only while it has
- * a reservation. `used` is the sum of all accounts.
+ * Tracks how much of one resource, such as connections, each caller has reserved. `#active` lists the accounts that have a
+ * reservation. The account of a token is removed with its last reservation, and that of a connection with the connection.
+ * `used` is the sum of all accounts.
  */
 class Budget {
   readonly resource: NodeResource;
@@ -202,7 +212,9 @@ class Budget {
   /** How many reservations were refused, and how many were evicted to make room for others, since this node started. */
   readonly counts = { refused: 0, displaced: 0 };
   readonly #clock: Pick<Clock, "nowMs">;
-  readonly #accounts = new Map<AccountKey, Account>();
+  readonly #active = new Chain<Account>();
+  readonly #ofTokens = new Map<string, Account>();
+  readonly #ofConnections = new WeakMap<object, Account>();
 
   constructor(resource: NodeResource, total: number, clock: Pick<Clock, "nowMs">) {
     this.resource = resource;
@@ -211,7 +223,7 @@ class Budget {
   }
 
   usedBy(caller: AccountKey): number {
-    return this.#accounts.get(caller)?.used ?? 0;
+    return this.#accountOf(caller)?.used ?? 0;
   }
 
   /**
@@ -234,8 +246,8 @@ class Budget {
       const isAtLimit = used >= this.allowedTo(caller);
       // If nothing else uses the resource, a request of any size is accepted.
       if (!isAtLimit && (this.used + amount <= this.total || this.used === 0)) return;
-      const largest = isAtLimit ? this.#accounts.get(caller)! : this.#largest();
-      const [oldest] = largest.holdings;
+      const largest = isAtLimit ? this.#accountOf(caller)! : this.#largest();
+      const oldest = largest.holdings.first;
       if (largest.used <= used + amount && oldest!.yieldsAtMs > this.#clock.nowMs()) {
         throw this.refusal(caller, isAtLimit);
       }
@@ -246,18 +258,21 @@ class Budget {
   }
 
   add(holding: Holding): void {
-    const account = this.#accounts.getOrInsertComputed(holding.caller, () => ({ used: 0, holdings: new Set() }));
-    account.holdings.add(holding);
+    const account = this.#accountOf(holding.caller) ?? this.#open(holding.caller);
+    if (account.holdings.first === undefined) this.#active.append(account.link);
+    account.holdings.append(holding.link);
     account.used += holding.amount;
     this.used += holding.amount;
   }
 
   remove(holding: Holding): void {
-    const account = this.#accounts.get(holding.caller)!;
-    account.holdings.delete(holding);
+    const account = this.#accountOf(holding.caller)!;
+    account.holdings.remove(holding.link);
     account.used -= holding.amount;
     this.used -= holding.amount;
-    if (account.holdings.size === 0) this.#accounts.delete(holding.caller);
+    if (account.holdings.first !== undefined) return;
+    this.#active.remove(account.link);
+    if (typeof account.caller === "string") this.#ofTokens.delete(account.caller);
   }
 
   /**
@@ -267,18 +282,29 @@ class Budget {
    */
   report(): AccountUse[] {
     const { resource } = this;
-    const callers = [...this.#accounts]
-      .filter(([caller, { used }]) => typeof caller === "string" || used * 100 > this.allowedTo(caller))
-      .sort(([, one], [, other]) => other.used - one.used)
+    const callers = [...this.#active]
+      .filter(({ caller, used }) => typeof caller === "string" || used * 100 > this.allowedTo(caller))
+      .sort((one, other) => other.used - one.used)
       .slice(0, REPORTED_MAX)
-      .map(([caller, { used }]) => ({ caller: nameOf(caller), resource, used, allowed: this.allowedTo(caller) }));
+      .map(({ caller, used }) => ({ caller: nameOf(caller), resource, used, allowed: this.allowedTo(caller) }));
     return [{ caller: ALL_CALLERS, resource, used: this.used, allowed: this.total }, ...callers];
+  }
+
+  #accountOf(caller: AccountKey): Account | undefined {
+    return typeof caller === "string" ? this.#ofTokens.get(caller) : this.#ofConnections.get(caller);
+  }
+
+  #open(caller: AccountKey): Account {
+    const account = new Account(caller);
+    if (typeof caller === "string") this.#ofTokens.set(caller, account);
+    else this.#ofConnections.set(caller, account);
+    return account;
   }
 
   /** Returns the account that uses the most. In a tie, the oldest account wins. */
   #largest(): Account {
     let largest: Account | undefined;
-    for (const account of this.#accounts.values()) if (account.used > (largest?.used ?? 0)) largest = account;
+    for (const account of this.#active) if (account.used > (largest?.used ?? 0)) largest = account;
     return largest!;
   }
 

@@ -4,6 +4,7 @@ import {
   type Command,
   type CommandOutcome,
   DisterError,
+  type ErrorCode,
   isDisterError,
   type Lease,
   type LeaseId,
@@ -14,15 +15,20 @@ import {
   type StateReader,
 } from "@dister/types";
 import {
+  type AccountName,
   type Backend,
   type BackendCall,
   type BackendState,
   type Caller,
   type Consistency,
+  type ConsulTokenSettings,
   type Freshness,
   type InstanceName,
   NO_MEMBERSHIP,
   type Permission,
+  type PolicyRule,
+  type Right,
+  type ServiceReport,
   type Token,
 } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
@@ -117,47 +123,7 @@ export class MemberBackend implements Backend {
   }
 
   open(caller: Caller, name: string): BackendCall {
-    const { control } = this.#parts;
-    const { secret } = caller;
-    const auth = new RequestAuth(control, new AdapterCaller(caller, control), name);
-    /** Returns the caller's policy, or undefined for a caller without a token that has no rights. */
-    const policyIfAny = (): Policy | undefined => {
-      try {
-        return auth.confirm();
-      } catch (error) {
-        if (secret === undefined && isDisterError(error, "DISTER_ERR_TOKEN")) return undefined;
-        throw error;
-      }
-    };
-    const source = new RelayedWrites(this.#parts, auth, caller.attempt);
-    const write = (command: Command): Promise<CommandOutcome> => {
-      auth.isAudited = true;
-      recordGrants(auth, command);
-      return source.write(command);
-    };
-    return {
-      identify: () => auth.identify(),
-      require: (needs) => {
-        if (needs.some(({ right }) => right === "admin")) auth.isAudited = true;
-        return auth.require(needs);
-      },
-      allows: (need) => auth.confirm().allows(need, this.#parts.state),
-      prefixes: (right, area) => policyIfAny()?.prefixes(right, area) ?? [],
-      policyRules: () => policyIfAny()?.policyRules ?? [],
-      names: (right) => policyIfAny()?.names(right) ?? [],
-      write,
-      addToken: async (settings) => {
-        const token = await this.#parts.sealed.newToken(settings);
-        await write({ type: "tokenAdd", token, isFirst: false });
-        return token;
-      },
-      endEarlierAttempts: () => source.endEarlier(),
-      report: async (reports) => {
-        if (caller.attempt?.hasMoved()) throw CALLER_MOVED;
-        await sendReports(this.#parts, reports);
-      },
-      end: (outcome) => auth.end(outcome, source.logId),
-    };
+    return new MemberCall(this.#parts, caller, name);
   }
 
   async renew(id: LeaseId): Promise<Lease> {
@@ -168,6 +134,81 @@ export class MemberBackend implements Backend {
     const changes = removed.instances.map((name) => ({ ...name, mode: "draining" as const }));
     const options = { waitMs, minWaitMs: DNS_WAIT_MS, signal: new AbortController().signal };
     await this.#parts.propagation.waitUntilAcknowledged({ logId: removed.logId, changes }, options);
+  }
+}
+
+/** One request of an adapter. */
+class MemberCall implements BackendCall {
+  readonly #parts: MemberBackendParts;
+  readonly #caller: Caller;
+  readonly #auth: RequestAuth;
+  readonly #source: RelayedWrites;
+
+  constructor(parts: MemberBackendParts, caller: Caller, name: string) {
+    this.#parts = parts;
+    this.#caller = caller;
+    this.#auth = new RequestAuth(parts.control, new AdapterCaller(caller, parts.control), name);
+    this.#source = new RelayedWrites(parts, this.#auth, caller.attempt);
+  }
+
+  identify(): AccountName | Promise<AccountName> {
+    return this.#auth.identify();
+  }
+
+  require(needs: readonly Permission[]): Promise<void> | undefined {
+    if (needs.some(({ right }) => right === "admin")) this.#auth.isAudited = true;
+    return this.#auth.require(needs);
+  }
+
+  allows(need: Permission): boolean {
+    return this.#auth.confirm().allows(need, this.#parts.state);
+  }
+
+  prefixes(right: Right, area?: "reserved"): readonly string[] {
+    return this.#policyIfAny()?.prefixes(right, area) ?? [];
+  }
+
+  policyRules(): readonly PolicyRule[] {
+    return this.#policyIfAny()?.policyRules ?? [];
+  }
+
+  names(right: Right): readonly string[] {
+    return this.#policyIfAny()?.names(right) ?? [];
+  }
+
+  write(command: Command): Promise<CommandOutcome> {
+    this.#auth.isAudited = true;
+    recordGrants(this.#auth, command);
+    return this.#source.write(command);
+  }
+
+  async addToken(settings: ConsulTokenSettings): Promise<Token> {
+    const token = await this.#parts.sealed.newToken(settings);
+    await this.write({ type: "tokenAdd", token, isFirst: false });
+    return token;
+  }
+
+  endEarlierAttempts(): Promise<CommandOutcome | undefined> | undefined {
+    return this.#source.endEarlier();
+  }
+
+  async report(reports: readonly ServiceReport[]): Promise<void> {
+    if (this.#caller.attempt?.hasMoved()) throw CALLER_MOVED;
+    await sendReports(this.#parts, reports);
+  }
+
+  end(outcome: "ok" | ErrorCode): void {
+    this.#auth.end(outcome, this.#source.logId);
+  }
+
+  /** Returns the caller's policy, or undefined for a caller without a token that has no rights. */
+  #policyIfAny(): Policy | undefined {
+    try {
+      return this.#auth.confirm();
+    } catch (error) {
+      if (this.#caller.secret === undefined && isDisterError(error, "DISTER_ERR_TOKEN")) return undefined;
+      throw error;
+    }
   }
 }
 

@@ -62,7 +62,7 @@ export class AdapterServer {
     this.#hosts = options.hosts;
     this.#listener = new HttpListener(
       { ...parts, handle: (request, response) => void this.#answer(request, response) },
-      { ...options, idleMs: IDLE_MS, keepAliveMs: IDLE_MS },
+      { ...options, idleMs: IDLE_MS },
     );
   }
 

@@ -1,5 +1,12 @@
 import { once } from "node:events";
-import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
+import type {
+  IncomingMessage,
+  OutgoingHttpHeader,
+  OutgoingHttpHeaders,
+  RequestListener,
+  Server,
+  ServerResponse,
+} from "node:http";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
@@ -17,6 +24,7 @@ import { acceptTls } from "./optional-tls.ts";
 const ANSWER_MS = 4_000;
 /** Time limit to receive a complete request. */
 const REQUEST_MS = 30_000;
+const COMMON_HEADERS = Object.entries(REPLY_HEADERS);
 
 export interface ListenerOptions {
   /** Address to listen on. */
@@ -52,11 +60,11 @@ export class HttpListener {
 
   /**
    * @param options.idleMs - time without traffic after which a connection with an active request is closed.
-   * @param options.keepAliveMs - the same for a connection between two requests.
+   * @param options.keepAliveMs - the same for a connection between two requests; default: `idleMs`.
    */
   constructor(
     parts: ListenerParts & { readonly handle: RequestListener },
-    options: ListenerOptions & { readonly idleMs: number; readonly keepAliveMs: number },
+    options: ListenerOptions & { readonly idleMs: number; readonly keepAliveMs?: number },
   ) {
     const connections = new OpenConnections(parts);
     this.#options = options;
@@ -73,7 +81,8 @@ export class HttpListener {
     this.server.requestTimeout = REQUEST_MS;
     // Node.js drops the headers beyond this count, so one more shows that a request has too many.
     this.server.maxHeadersCount = LIMITS.httpHeadersMax + 1;
-    this.server.keepAliveTimeout = options.keepAliveMs;
+    // With a time of its own between requests, Node.js replaces the timer of a connection twice for each request.
+    this.server.keepAliveTimeout = options.keepAliveMs ?? 0;
     // A client that has closed only its own side, as netcat does, still gets the reply.
     Object.assign(this.server, { httpAllowHalfOpen: true });
     if (options.tls !== undefined) this.#acceptTls(options.tls);
@@ -129,15 +138,15 @@ export class HttpListener {
     headers: OutgoingHttpHeaders,
     payload: string | Uint8Array | Readable,
   ): void {
-    if (status === 204) return void response.writeHead(status, { ...REPLY_HEADERS, ...headers }).end();
+    const list = headerList(headers);
+    if (status === 204) return void response.writeHead(status, list).end();
     if (!(payload instanceof Readable)) {
-      response
-        .writeHead(status, { ...REPLY_HEADERS, ...headers, "content-length": Buffer.byteLength(payload) })
-        .end(payload);
+      list.push("content-length", String(Buffer.byteLength(payload)));
+      response.writeHead(status, list).end(payload);
       return;
     }
     // Errors are ignored: a failure closes the connection, which is the only signal that the client can still receive.
-    pipeline(payload, response.writeHead(status, { ...REPLY_HEADERS, ...headers }), () => undefined);
+    pipeline(payload, response.writeHead(status, list), () => undefined);
   }
 
   #acceptTls(context: () => SecureContext): void {
@@ -149,6 +158,14 @@ export class HttpListener {
       }),
     );
   }
+}
+
+/** Returns the names and values of all headers of a reply. Merging objects instead would take as long as a read of a key. */
+function headerList(headers: OutgoingHttpHeaders): OutgoingHttpHeader[] {
+  const list: OutgoingHttpHeader[] = [];
+  for (const [name, value] of COMMON_HEADERS) if (!(name in headers)) list.push(name, value);
+  for (const name in headers) list.push(name, headers[name]!);
+  return list;
 }
 
 /** Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests, which must get their ordinary reply. */

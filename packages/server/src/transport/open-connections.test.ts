@@ -84,9 +84,12 @@ it("silent connections do not displace a new one whose request waits for its tur
 
 it("an HTTP connection with too many pipelined requests is closed", async () => {
   let begun = 0;
-  const { open } = await serve(() => void begun++);
+  const first = Promise.withResolvers<number>();
+  const { open } = await serve(() => first.resolve(begun++));
   const socket = await open();
-  socket.write(get("/").repeat(LIMITS.httpPipelinedMax + 2));
+  socket.write(get("/"));
+  await first.promise;
+  socket.write(get("/").repeat(LIMITS.httpPipelinedMax + 1));
   await closed(socket);
   expect(begun).toBe(1);
 });

@@ -1,5 +1,6 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { TurnBatch } from "@dister/model/scheduling";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
@@ -38,6 +39,7 @@ export class OpenConnections {
   readonly #scheduler: Scheduler;
   readonly #connections = new WeakMap<Socket, OpenConnection>();
   readonly #open = new Set<OpenConnection>();
+  readonly #arrived = new TurnBatch();
   #ending = false;
 
   constructor({ accounts, scheduler }: { readonly accounts: Accounts; readonly scheduler: Scheduler }) {
@@ -128,11 +130,19 @@ export class OpenConnections {
       if (request.complete) this.#next(connection);
       else this.#discardRest(connection, request);
     });
-    if (request.url === LIVENESS_PATH || !this.#scheduler.isBusy) return listener(request, response);
+    if (request.url === LIVENESS_PATH) listener(request, response);
+    else this.#arrived.add(() => this.#start(connection, () => listener(request, response)));
+  }
+
+  /** Handles a request now or, if the node is busy, in the turn of its caller. */
+  #start(connection: OpenConnection, handle: () => void): void {
+    const { socket } = connection;
+    if (socket.destroyed) return;
+    if (!this.#scheduler.isBusy) return handle();
     moveAccount(connection, UNKNOWN_CALLER, WAITING_CALLERS);
     this.inTurn(socket, () => {
       moveAccount(connection, WAITING_CALLERS, UNKNOWN_CALLER);
-      if (!socket.destroyed) listener(request, response);
+      if (!socket.destroyed) handle();
     });
   }
 

@@ -75,13 +75,26 @@ const ROUTE_CHARS_MAX = 64;
 /** Query parameters that are refused, because ignoring them would give a wrong result. */
 const UNSUPPORTED = ["hash", "peer", "sameness-group"];
 
+/** The query of all requests without one. Nothing changes a query. */
+const NO_QUERY = new URLSearchParams();
+
+/** A handler, with what follows from its route. */
+interface Endpoint {
+  /** Such as `GET /v1/kv/`. */
+  readonly route: string;
+  readonly handler: Routes[keyof Routes];
+  readonly effect: Effect;
+  readonly isOpen: boolean;
+  readonly isList: boolean;
+}
+
 /** Serves the HTTP API of Consul by translating each request into dister's own reads and writes (docs/reference/consul.md). */
 export class ConsulApi implements HttpAdapter {
   readonly #components: ConsulComponents;
   readonly #queries: BlockingQueries;
   readonly #catalog: Catalog;
   /** The handlers by path, then by method. */
-  readonly #handlers = new Map<string, Map<string, Routes[keyof Routes]>>();
+  readonly #handlers = new Map<string, Map<string, Endpoint>>();
 
   constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false, dns }: ConsulOptions = {}) {
     const { backend, daemon } = components;
@@ -113,8 +126,8 @@ export class ConsulApi implements HttpAdapter {
       for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {
         const [method, path] = route.split(" ") as [string, string];
         const methods = this.#handlers.getOrInsertComputed(path, () => new Map());
-        methods.set(method, handler);
-        if (legacyGet && LEGACY_GET.test(path)) methods.set("GET", handler);
+        methods.set(method, endpointOf(method, path, handler));
+        if (legacyGet && LEGACY_GET.test(path)) methods.set("GET", endpointOf("GET", path, handler));
       }
     }
   }
@@ -130,13 +143,15 @@ export class ConsulApi implements HttpAdapter {
     const location = cleanedUrl(request.url);
     if (location !== undefined) return { status: 301, headers: { Location: location }, body: [] };
     try {
-      const { route, handler, name, query } = this.#match(request.method, urlWithFormat(request));
+      const { endpoint, name, query } = this.#match(request.method, urlWithFormat(request));
+      const { route, handler } = endpoint;
       const secret = secretOf(request, query);
       access = backend.open({ ...request.caller, secret }, route);
       // A caller on another machine, or behind a proxy, always needs a token for a list.
       const needsToken = request.caller.channel === "tls" || request.caller.channel === "proxy";
-      const isOpen = OPEN.test(route) || (LISTS.test(route) && secret === undefined && !needsToken);
-      await request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), effectOf(route));
+      const isOpen = endpoint.isOpen || (endpoint.isList && secret === undefined && !needsToken);
+      const admitting = request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), endpoint.effect);
+      if (admitting !== undefined) await admitting;
       this.#assertSupported(query, request);
       assertPathName(route, name);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
@@ -157,8 +172,8 @@ export class ConsulApi implements HttpAdapter {
         node,
         joinAgent,
       };
-      const result = await handler(call);
-      const reply = "target" in result ? await this.#queries.answer(result, call, request) : result;
+      const result = handler(call);
+      const reply = await ("target" in result ? this.#queries.answer(result, call, request) : result);
       access.end("ok");
       return reply;
     } catch (error) {
@@ -186,16 +201,16 @@ export class ConsulApi implements HttpAdapter {
     if (path === undefined && rest.startsWith("acl/")) throw absentRoute(rest);
     if (path === undefined) throw new ConsulError(404, unsupported(encoded.slice(0, 200)).message);
     const methods = this.#handlers.get(path)!;
-    const handler = methods.get(method);
-    if (handler === undefined) {
+    const endpoint = methods.get(method);
+    if (endpoint === undefined) {
       throw new DisterError("DISTER_ERR_METHOD", {
         method,
         path: `/v1/${path}`,
         allowed: [...methods.keys()].join(","),
       });
     }
-    const query = new URLSearchParams(url.slice(encoded.length));
-    return { route: `${method} /v1/${path}`, handler, name: rest.slice(path.length), query };
+    const query = url === encoded ? NO_QUERY : new URLSearchParams(url.slice(encoded.length));
+    return { endpoint, name: rest.slice(path.length), query };
   }
 
   /** Returns the longest route that ends with a slash, and with which a path starts. */
@@ -208,14 +223,20 @@ export class ConsulApi implements HttpAdapter {
   }
 
   #assertSupported(query: URLSearchParams, { headers }: AdapterRequest): void {
-    for (const name of ["ns", "partition"]) assertDefaultScope(`?${name}`, query.getAll(name));
     for (const name of ["x-consul-namespace", "x-consul-partition"]) assertDefaultScope(name, headers[name]);
+    if (query.size === 0) return;
+    for (const name of ["ns", "partition"]) assertDefaultScope(`?${name}`, query.getAll(name));
     this.#catalog.assertDatacenter(query.get("dc") ?? query.get("datacenter"));
     const name = UNSUPPORTED.find((one) => query.getAll(one).some(Boolean));
     if (name !== undefined) throw unsupported(`?${name}`);
     const max = LIMITS.consulParametersMax;
     if (query.size > max) throw unsupported(`A query with more than ${max} parameters`);
   }
+}
+
+function endpointOf(method: string, path: string, handler: Endpoint["handler"]): Endpoint {
+  const route = `${method} /v1/${path}`;
+  return { route, handler, effect: effectOf(route), isOpen: OPEN.test(route), isList: LISTS.test(route) };
 }
 
 /** Returns no promise in the usual case, because a call is charged twice if its account is not known at once. */

@@ -92,6 +92,7 @@ export function assertKnownFields(fields: Fields, kind: keyof typeof KNOWN): voi
 
 /** @throws ConsulError for a namespace or a partition other than the default, because all of them would share the same names. */
 export function assertDefaultScope(field: string, value: string | readonly string[] | undefined): void {
-  if ([value ?? []].flat().some((name) => name !== "" && name !== "default"))
+  if (value === undefined) return;
+  if ((typeof value === "string" ? [value] : value).some((name) => name !== "" && name !== "default"))
     throw unsupported(field, "dister has neither namespaces nor partitions, so leave it out");
 }

@@ -8,7 +8,7 @@ import type { ConsulCall } from "./call.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { Query } from "./route.ts";
 import { type TopicSource, Topics, topicKey } from "./topics.ts";
-import { VisibleNames } from "./visible-names.ts";
+import { NO_NAMES, VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;
 export const WAIT_MS_MAX = 10 * 60_000;
@@ -17,6 +17,8 @@ const JITTER = 1 / 20;
 const NOT_IN_QUESTION = ["index", "wait", "token"];
 /** A query also waits for the revocation of its token, as a topic with this prefix and the id of the token. */
 const TOKEN_TOPIC = "token ";
+
+const DEFAULT_OPTIONS = /* @__PURE__ */ optionsOf(new URLSearchParams());
 
 interface Components {
   readonly backend: Backend;
@@ -63,9 +65,10 @@ export class BlockingQueries {
     request: Pick<AdapterRequest, "signal" | "hold" | "turn" | "url" | "hasSmallBody">,
   ): Promise<AdapterReply> {
     const { backend, clock, rng, indexes } = this.#components;
-    const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
+    const { known, waitMs, isStale, maxStaleMs } = parameters.size === 0 ? DEFAULT_OPTIONS : optionsOf(parameters);
     const endMs = clock.nowMs() + waitMs * (1 + rng.next() * JITTER);
-    await (query.needs && access.require(query.needs));
+    const allowing = query.needs && access.require(query.needs);
+    if (allowing !== undefined) await allowing;
     const sync = () => backend.sync(isStale && backend.freshness().ageMs <= maxStaleMs ? "local" : "linearizable");
     await sync();
     if (isStale && known > indexes.applied) await backend.sync("linearizable").catch(() => undefined);
@@ -81,8 +84,8 @@ export class BlockingQueries {
     let visible: VisibleNames;
     for (;;) {
       if (!query.isSmall?.(isCached)) await request.turn();
-      // This throws if the token has been revoked.
-      visible = new VisibleNames(access, query);
+      // For a list, this throws if the token has been revoked. Any other query is checked again before its reply.
+      visible = query.needs === undefined ? new VisibleNames(access, query) : NO_NAMES;
       // The content of a list depends on the caller's rights, so a change of the rules raises its index too.
       const rulesIndex = query.needs === undefined ? backend.state.access().rulesIndex : 0;
       // Never return less than the client's index while waiting, because clients treat any different index as a change.
@@ -98,16 +101,18 @@ export class BlockingQueries {
     const sources = query.sources?.() ?? (isShared ? [this.#resetCount, index, backend.members()] : undefined);
     const bodyKey = sources && bodyKeyOf(asked(), visible, sources);
     const { status, headers: own, body } = query.reply(visible);
-    await (query.needs && access.require(query.needs));
+    const confirming = query.needs && access.require(query.needs);
+    if (confirming !== undefined) await confirming;
     const freshness = backend.freshness();
     // As in Consul, the age is 0 for the answers of a leader.
     const isExact = !freshness.isStale && (!isStale || backend.leader() === backend.self);
-    const headers = {
+    const headers: Record<string, string> = {
       "X-Consul-Index": String(index),
       "X-Consul-KnownLeader": String(!freshness.isStale),
       "X-Consul-LastContact": String(isExact ? 0 : Math.ceil(freshness.ageMs)),
     };
-    return { status, headers: Object.assign(headers, own), body, bodyKey };
+    for (const name in own) headers[name] = own[name]!;
+    return { status, headers, body, bodyKey };
   }
 
   stop(): void {

@@ -10,7 +10,7 @@ import type { ListRights, VisibleNames } from "./visible-names.ts";
 
 /** A read that can wait for a change of its result. */
 export interface Query extends ListRights {
-  /** The permissions without which the read is refused. Absent for a list, which is filtered instead. */
+  /** The permissions without which the read is refused. Absent for a list, which is filtered by the visible names instead. */
   readonly needs?: readonly Permission[];
   /** What a blocking query waits for: a key, a prefix, or a topic. */
   readonly target: WaitTarget & { readonly type: "key" | "prefix" | "topic" };
@@ -26,7 +26,10 @@ export interface Query extends ListRights {
   isSmall?(isCached: () => boolean): boolean;
   /** Returns all that the reply is made from, so that its bytes serve further requests until one of these changes. */
   sources?(): BodyKey["sources"];
-  /** Builds the reply. It must depend only on the URL and the visible names, because queries that agree in both share its bytes. */
+  /**
+   * Builds the reply, directly after {@link index} and on the same state. It must depend only on the URL and the visible names,
+   * because queries that agree in both share its bytes.
+   */
   reply(visible: VisibleNames): AdapterReply;
 }
 

@@ -35,7 +35,10 @@ export class VisibleNames {
    * Collects the name prefixes for which the caller has `right`.
    * @throws DisterError if the caller's token is no longer valid.
    */
-  constructor(access: BackendCall, { right, orPolicy, within = "" }: ListRights) {
+  constructor(
+    access: Pick<BackendCall, "prefixes" | "names" | "policyRules">,
+    { right, orPolicy, within = "" }: ListRights,
+  ) {
     const granted = access.prefixes(right, isReservedName(right, within) ? "reserved" : undefined);
     const rulesFor = (wanted: PolicyResource): PolicyRule[] =>
       access.policyRules().filter(({ resource, name, isPrefix }) => resource === wanted && (isPrefix || name !== ""));
@@ -74,3 +77,9 @@ export class VisibleNames {
     return this.prefixes.some((one) => prefix.startsWith(one));
   }
 }
+
+/** What a query gets that is no list, because its `needs` decide. */
+export const NO_NAMES: VisibleNames = /* @__PURE__ */ new VisibleNames(
+  { prefixes: () => [], names: () => [], policyRules: () => [] },
+  { right: "kv:read" },
+);

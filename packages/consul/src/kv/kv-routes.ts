@@ -33,7 +33,7 @@ export function kvRoutes(parts: RouteParts): Routes {
   const { backend } = parts;
   const write = async ({ name: key, query, access, earlier }: ConsulCall, verb: KvOperation["verb"], value: Buffer) => {
     if (earlier !== undefined) return json(true);
-    const number = (name: string): string => parseOrThrow(FlagsSchema, query.get(name) ?? "0", name);
+    const number = (name: string): string => (query.has(name) ? parseOrThrow(FlagsSchema, query.get(name), name) : "0");
     const session = query.get("acquire") ?? query.get("release") ?? "";
     const operation = validated({ verb, key, value, flags: number("flags"), index: Number(number("cas")), session });
     const [error] = (await transact(backend, access, [operation])).errors;
@@ -59,16 +59,19 @@ export function kvRoutes(parts: RouteParts): Routes {
 
 function keyQuery({ name, query }: ConsulCall, { backend, indexes }: RouteParts): Query {
   if (name === "") throw new ConsulError(400, "Missing key name");
+  let record: KvRecord | undefined;
   return {
     needs: [{ right: "kv:read", name }],
     right: "kv:read",
     target: { type: "key", name },
-    index: () => indexes.key(name),
+    index: () => {
+      record = backend.state.kv(name);
+      return record?.modifyIndex ?? indexes.key(name);
+    },
     isSmall: () => (backend.state.kv(name)?.value.length ?? 0) < SMALL_CHARS,
     reply: () => {
-      const record = backend.state.kv(name);
       if (record === undefined) return NOT_FOUND;
-      if (!query.has("raw")) return entries([record]);
+      if (!query.has("raw")) return jsonText([`[${entryJson(record)}]`]);
       const headers = {
         "Content-Type": "text/plain",
         "Content-Security-Policy": "sandbox",
@@ -141,14 +144,13 @@ function entryJson({
   createIndex,
   modifyIndex,
 }: KvRecord): string {
-  const rest = JSON.stringify({
-    Value: (encoding === undefined ? Buffer.from(value).toString("base64") : value) || null,
-    Session: lease && sessionIdOf(lease),
-    CreateIndex: createIndex,
-    ModifyIndex: modifyIndex,
-  });
+  const base64 = encoding === undefined ? Buffer.from(value).toString("base64") : value;
+  const session = lease === undefined ? "" : `"Session":"${sessionIdOf(lease)}",`;
   // Write the flags as text, because they do not fit a JavaScript number, and the locks of Go's client compare all 64 bits.
-  return `{"LockIndex":${lockIndex},"Key":${JSON.stringify(key)},"Flags":${flags},${rest.slice(1)}`;
+  return (
+    `{"LockIndex":${lockIndex},"Key":${JSON.stringify(key)},"Flags":${flags},` +
+    `"Value":${JSON.stringify(base64 || null)},${session}"CreateIndex":${createIndex},"ModifyIndex":${modifyIndex}}`
+  );
 }
 
 function verbOf({ query }: ConsulCall, verbs: VerbsByFlag): KvOperation["verb"] | undefined {

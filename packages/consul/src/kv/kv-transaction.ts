@@ -21,9 +21,11 @@ export async function transact(
   access: BackendCall,
   operations: readonly KvOperation[],
 ): Promise<KvResult> {
-  const needs = operations.flatMap(needsOf);
+  const needs: Permission[] = [];
+  for (const operation of operations) needs.push(...needsOf(operation));
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    await access.require(needs);
+    const allowing = access.require(needs);
+    if (allowing !== undefined) await allowing;
     const plan = new KvPlan(backend.state, operations);
     if (plan.errors.length === 0 && plan.writes.length > 0) {
       const result = await commit(plan, access, operations);

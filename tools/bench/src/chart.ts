@@ -25,7 +25,7 @@ function versionOf(program: string): string {
   return /\d+\.\d+/.exec(execFileSync(program, ["--version"], { encoding: "utf8" }))![0];
 }
 
-requirePrograms("consul", "etcd", "wrk", "dnsperf");
+requirePrograms("consul", "etcd", "wrk");
 const [consul, etcd] = ["consul", "etcd"].map(versionOf);
 const discovery = run("discovery", "--rows=^list \\d+$|key|DNS A, 5", "--rounds=5", "--seconds=1");
 const clients = run("clients", "--systems=dister,etcd", "--cells=put:1,put:64,get:64", "--seconds=1");

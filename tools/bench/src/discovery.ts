@@ -28,7 +28,7 @@ const { values } = parseArgs({
     zones: { type: "boolean", default: false },
   },
 });
-requirePrograms(...(values.zones ? [] : ["consul"]), "wrk", "dnsperf");
+requirePrograms(...(values.zones ? [] : ["consul"]), "wrk");
 const SIZES = [5, 200];
 const DNS_TYPES = ["A", "SRV"] as const;
 /**

@@ -41,10 +41,10 @@ test("a short search for stalls has a row for each change of many instances", as
 });
 
 test.each([
-  ["chart", [], "consul, etcd, wrk, dnsperf"],
+  ["chart", [], "consul, etcd, wrk"],
   ["clients", [], "etcd, consul"],
   ["cluster", ["--against=etcd"], "etcd"],
-  ["discovery", [], "consul, wrk, dnsperf"],
+  ["discovery", [], "consul, wrk"],
   ["footprint", [], "consul"],
   ["write", [], "etcd"],
   ["serving", [], "nginx, wrk"],

@@ -18,14 +18,16 @@ const record = fc.oneof(
 const question = fc.option(fc.record({ name, type: fc.constantFrom("A", "SRV") }), { nil: undefined });
 const section = fc.array(record, { maxLength: 5 });
 
-test("a reply has the bytes that dns-packet gives it", () => {
+test("a reply has the bytes that dns-packet gives it", async () => {
   const sections = fc.tuple(section, section, section);
-  const property = fc.property(question, sections, (asked: Question | undefined, records) => {
-    const [answers, authorities, additionals] = records;
-    const head = { id: 7, flags: packet.AUTHORITATIVE_ANSWER };
-    const questions = asked === undefined ? [] : [asked];
-    const expected = packet.encode({ ...head, type: "response", questions, answers, authorities, additionals });
-    expect(new ReplyBytes(asked).encode(head, records).toString("hex")).toBe(expected.toString("hex"));
-  });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(
+    fc.property(question, sections, (asked: Question | undefined, records) => {
+      const [answers, authorities, additionals] = records;
+      const head = { id: 7, flags: packet.AUTHORITATIVE_ANSWER };
+      const questions = asked === undefined ? [] : [asked];
+      const expected = packet.encode({ ...head, type: "response", questions, answers, authorities, additionals });
+      expect(new ReplyBytes(asked).encode(head, records).toString("hex")).toBe(expected.toString("hex"));
+    }),
+    { seed: 1, numRuns: 300 },
+  );
 });

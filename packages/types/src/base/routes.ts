@@ -139,7 +139,11 @@ const PLAIN_NAME = /^\w[\w.:@-]*$/;
 /** Returns the method of an operation, and its path with the query. Only a single plain name goes into the path. */
 export function requestTarget(name: OperationName, parameters: CallParameters = {}): { method: string; path: string } {
   const [method, template] = ROUTES[name].route.split(" ") as [string, string];
-  const unused = new Map(Object.entries(parameters).map(([field, value]) => [field, [value ?? []].flat().map(String)]));
+  const unused = new Map<string, string[]>();
+  for (const [field, value] of Object.entries(parameters)) {
+    if (value !== undefined && value !== null)
+      unused.set(field, Array.isArray(value) ? value.map(String) : [String(value)]);
+  }
   const path = template.replace(/\{(\w+)\}/g, (_, field: string) => {
     const [first, ...others] = unused.get(field) ?? [];
     // Without a name in the query, the dash would itself be the name. A node refuses an empty name.
@@ -148,8 +152,7 @@ export function requestTarget(name: OperationName, parameters: CallParameters = 
     unused.delete(field);
     return first;
   });
-  const pairs = [...unused].flatMap(([field, values]) =>
-    values.map((value) => `${field}=${encodeURIComponent(value)}`),
-  );
+  const pairs: string[] = [];
+  for (const [field, values] of unused) for (const value of values) pairs.push(`${field}=${encodeURIComponent(value)}`);
   return { method, path: pairs.length === 0 ? path : `${path}?${pairs.join("&")}` };
 }

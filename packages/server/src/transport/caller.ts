@@ -15,16 +15,16 @@ export type DefaultToken = () => string | undefined;
 export function identifyCaller(request: Arrival, defaultToken?: DefaultToken): Caller {
   const caller = claimedCaller(request);
   const secret = caller.secret === undefined ? defaultToken?.() : undefined;
-  return secret !== undefined && isLocalProgram(request) ? { ...caller, secret } : caller;
+  return secret !== undefined && isLocalProgram(request, caller) ? { ...caller, secret } : caller;
 }
 
 /**
  * Whether a program of this machine has sent a request on its own behalf. Proxies, health checks, and web pages of other origins
  * also arrive over loopback, but someone elsewhere decides what they send.
  */
-export function isLocalProgram(request: Arrival): boolean {
+export function isLocalProgram(request: Arrival, { channel }: Caller = claimedCaller(request)): boolean {
   const { socket, headers } = request;
-  if (claimedCaller(request).channel !== "loopback" || CHECK_MARK_HEADER in headers) return false;
+  if (channel !== "loopback" || CHECK_MARK_HEADER in headers) return false;
   return headers.origin === undefined || isOwnOrigin(headers.origin, headers.host ?? "", socket);
 }
 

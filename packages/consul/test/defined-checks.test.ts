@@ -72,6 +72,13 @@ test.each([
   [{ UDP: "db.invalid:53", Interval: "1s" }, "Definition.UDP"],
   [{ ...TCP, Args: ["true"] }, "Definition.Args"],
   [{ TCP: "db.invalid:5432" }, "Definition.Interval"],
+  [{ ...HTTP, Header: { connection: ["close"] } }, "Definition.Header"],
+  [{ ...TCP, TCP: ":5432" }, "Definition.TCP"],
+  [{ ...TCP, TCP: "db.invalid:05432" }, "Definition.TCP"],
+  [{ ...TIMES, GRPC: ":5432/orders" }, "Definition.GRPC"],
+  [{ ...HTTP, HTTP: "http://u:p@db.invalid" }, "Definition.HTTP"],
+  [{ ...HTTP, HTTP: "http://u:%70@db.invalid/" }, "Definition.HTTP"],
+  [{ ...HTTP, HTTP: "http://u:p@DB.invalid:80/" }, "Definition.HTTP"],
 ])("the Definition %j is refused by the name of its field", async (definition, field) => {
   const agent = await Agent.openUpgraded();
   const reply = await agent.call(REGISTER, registration({ a: definition }));

@@ -204,6 +204,7 @@ export {
   isSafeMethod,
   parseCheckHeaders,
   parseExpectedStatus,
+  withLoginAsHeader,
 } from "./services/http-check.ts";
 export { CHECK_TIMING, type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
 export { instanceIds, SERVICE_NAME } from "./services/instance-id.ts";

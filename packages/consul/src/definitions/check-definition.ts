@@ -1,12 +1,12 @@
 import { escapedId } from "@dister/model/consul-catalog";
 import { LIMITS } from "@dister/types";
-import type { DefinedCheck, FixedCheck } from "@dister/types/internal";
+import { type CheckConfig, type DefinedCheck, type FixedCheck, withLoginAsHeader } from "@dister/types/internal";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { defaultCheckId } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import { type CheckStatus, STATUSES } from "./checks.ts";
-import { VALUE_SEPARATOR } from "./definition-view.ts";
+import { VALUE_SEPARATOR, viewDefinition } from "./definition-view.ts";
 
 /** A check of dister before its validation. */
 export interface CheckInput {
@@ -96,7 +96,23 @@ export function definedCheckOf(fields: Fields): CheckDefinition | undefined {
   assertKnownFields(definition, "definition");
   const { id, name, notes, status } = fixedCheckOf(fields);
   const { check, forgetMs } = checkDefinitionOf(definition, id);
+  assertReadsBack(definition, check);
   return { check: { ...check, name, notes }, status, forgetMs, written: { id, ...beyondCheck(definition, check) } };
+}
+
+/** Refuses what a check cannot keep as it was written, because Terraform would see a change in every plan. */
+function assertReadsBack(definition: Fields, check: CheckInput): void {
+  const stored = withLoginAsHeader(check) as CheckConfig;
+  const headers = check.type === "http" ? headersIn(definition) : [];
+  if (check.type === "http" && headers.length < definition.entries("Header").length)
+    throw definition.invalid("Header", "no header Connection, because each check has a connection of its own");
+  const view = viewDefinition(stored, { id: "", ...beyondCheck(definition, check) }, true) as Record<string, string>;
+  const target = check.type.toUpperCase();
+  if (view[target] === definition.text(target)) return;
+  // The message must not repeat a password.
+  const normalUrl =
+    "a URL in normal form if it has a login: a host in lower case, a path, no default port, and no needless escapes";
+  throw definition.invalid(target, check.type === "http" ? normalUrl : `host:port, written as ${view[target]}`);
 }
 
 function beyondCheck(definition: Fields, check: CheckInput): Omit<DefinedCheck, "id"> {

@@ -158,3 +158,16 @@ test("a node that refuses the parameter zone is asked without it", async () => {
   expect(node.requests.map(({ url }) => url.split("?")[1])).toEqual(["zone=east", undefined]);
   await expect(client.balance("web", { zone: "" })).rejects.toThrow("invalid zone");
 });
+
+test.each(["zones", "drainZone", "resumeZone"] as const)(
+  "nodes.%s says that a node of 0.6.0 must be upgraded",
+  async (method) => {
+    const node = await fakeNode({ status: 404, code: "DISTER_ERR_ROUTE", detail: "unknown endpoint" });
+    await using client = connect({ transport: "http", urls: node.url });
+    const call = method === "zones" ? client.nodes.zones() : client.nodes[method]("east");
+    await expect(call).rejects.toMatchObject({
+      code: "DISTER_ERR_ROUTE",
+      message: expect.stringContaining("upgrade all nodes"),
+    });
+  },
+);

@@ -7,6 +7,7 @@ import {
   WHOLE_LIST,
   type WriteOptions,
 } from "../connection/caller.ts";
+import { needingUpgrade } from "../connection/older-nodes.ts";
 import { assertConditions } from "../connection/settings.ts";
 import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeInput } from "../services/services.ts";
 
@@ -146,15 +147,19 @@ export function nodesClient(caller: Caller): NodesClient {
         options,
         MODE_OPTIONS,
       ),
-    zones: (options) => caller.call("zone.list", WHOLE_LIST, options).then(itemsOf),
+    zones: (options) => caller.call("zone.list", WHOLE_LIST, options).then(itemsOf, needingUpgrade("zones")),
     async drainZone(name, options = {}) {
       assertConditions(options, ["force"]);
       const body = { mode: "draining", reason: options.reason, force: options.force } as const;
       const known = ["reason", "force", ...MODE_OPTIONS] as const;
-      return caller.call("zone.setMode", { body, ...modeInput({ name }, options) }, options, known);
+      return caller
+        .call("zone.setMode", { body, ...modeInput({ name }, options) }, options, known)
+        .catch(needingUpgrade("zones"));
     },
     resumeZone: async (name, options = {}) =>
-      caller.call("zone.setMode", { body: { mode: "active" }, ...modeInput({ name }, options) }, options, MODE_OPTIONS),
+      caller
+        .call("zone.setMode", { body: { mode: "active" }, ...modeInput({ name }, options) }, options, MODE_OPTIONS)
+        .catch(needingUpgrade("zones")),
     list: (options) => caller.call("member.list", WHOLE_LIST, options).then(itemsOf),
     async leave(options = {}) {
       assertConditions(options, ["dryRun"]);

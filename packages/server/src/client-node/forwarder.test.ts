@@ -28,9 +28,8 @@ async function callsAfter(error: DisterError): Promise<{ attempts: Forwarded[]; 
   const forwarder = new Forwarder({ servers, clock, leader: () => null, minLogId: () => 0, session: "s" });
   const wait = { ms: 10_000, signal: new AbortController().signal };
   const sent = forwarder.send({ operation: "lock.acquire", query: {}, secret: undefined, wait });
-  await new Promise(setImmediate);
-  clock.advance(1_000);
-  await sent;
+  const retry = new Promise(setImmediate).then(() => clock.advance(1_000));
+  await Promise.all([sent, retry]);
   return { attempts, canceled };
 }
 
@@ -43,4 +42,12 @@ it("repeats a waiting request with the time that remains, as the same write", as
 it("cancels an attempt that has timed out, but not the next one", async () => {
   const { attempts, canceled } = await callsAfter(new DisterError("DISTER_ERR_TIMEOUT", { what: "a call", ms: 1 }));
   expect(attempts.map(({ id }) => canceled.includes(id))).toEqual([true, false]);
+});
+
+it("says that a server which does not know an operation must be upgraded", async () => {
+  const error = new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: "lock.acquire" });
+  await expect(callsAfter(error)).rejects.toMatchObject({
+    code: "DISTER_ERR_ROUTE",
+    message: expect.stringMatching(/too old for POST .*locks.*upgrade all members/),
+  });
 });

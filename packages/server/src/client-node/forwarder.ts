@@ -143,7 +143,9 @@ export class Forwarder {
       const sent = { ...head, attemptId, minLogId: effect === "command" ? 0 : minLogId(), waitMsMax };
       const canMove = !isOnce && attemptCount++ < MOVES_MAX;
       const timing = { timeoutMs, waitMs: waitMsMax, isUrgent: effect === "command", canMove };
-      const bytes = await this.exchange(server, sent, { body, signal: wait?.signal, ...timing });
+      const bytes = await this.exchange(server, sent, { body, signal: wait?.signal, ...timing }).catch((error) => {
+        throw isDisterError(error, "DISTER_ERR_ROUTE") ? olderServerError(error, request.operation) : error;
+      });
       return this.#unlessServerFailed(server, JSON.parse(Buffer.from(bytes).toString()), isOnce);
     };
     const isRead = effect === "read" || effect === "renewal";
@@ -197,6 +199,12 @@ function isReadOnlyTxn(body: Uint8Array): boolean {
 export function replyData<T>(reply: Reply<T>): T {
   if (reply.body.code !== undefined) throw replyError(reply.body);
   return reply.body.data;
+}
+
+/** This node knows the operation, so a server that does not is older. */
+function olderServerError({ code, details }: DisterError, operation: OperationName): DisterError {
+  const message = `the server of this client node is too old for ${ROUTES[operation].route}; upgrade all members, then run \`dister upgrade finish\``;
+  return new DisterError(code, details, { message });
 }
 
 function replyError({ code, detail: message, details }: ApiError): DisterError {

@@ -146,6 +146,8 @@ const NO_SIZES: StateSizes = {
   total: byResource(() => 0),
   tokens: { count: 1, bytes: 1 },
   machines: { count: 0, bytes: 0 },
+  removedNodeCount: 0,
+  claimCounts: [],
   services: [],
 };
 
@@ -240,6 +242,14 @@ const FLEET_LIMITS: Partial<Record<keyof typeof LIMITS | "State.bytesMax" | "rec
 
 test.each(Object.entries(FLEET_LIMITS))("%s is one problem from 80 %% on", (_name, { problemsAt }) => {
   expect([0.79, 0.801].map((part) => problemsAt(part).length)).toEqual([0, 1]);
+});
+
+test.each([
+  ["claimsPerLockMax", (count: number) => ({ claimCounts: [2, count] })],
+  ["removedNodesMax", (count: number) => ({ removedNodeCount: count })],
+] as const)("%s is one problem from 80 %% on", (name, sizesWith) => {
+  const counts = [0.8 * LIMITS[name] - 1, 0.8 * LIMITS[name]];
+  expect(counts.map((count) => problemsWith(sizesWith(count)))).toMatchObject([[], [{ type: "limit" }]]);
 });
 
 test("the share of one address is a problem from 80 % on", () => {

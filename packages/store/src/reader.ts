@@ -36,9 +36,9 @@ import {
   checkString,
   invalidArgument,
 } from "@dister/types/internal/arguments";
-import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { encodeStamped } from "./commands.ts";
+import { getAccess } from "./core/access-row.ts";
 import { StateDigests } from "./digest.ts";
 import { listedRanges, rangeOf } from "./keys/key-range.ts";
 import type { PageQuery } from "./keys/key-view.ts";
@@ -353,11 +353,16 @@ export class StoreReader implements StateReader {
 
   /** @internal */
   sizes(): StateSizes {
-    const { ledger, tokens, machines, services } = this.state;
+    const { ledger, tokens, machines, services, removedNodes, locks } = this.state;
     return {
       total: { ...ledger.total },
       tokens: { count: tokens.size, bytes: tokens.bytes },
       machines: { count: machines.rows.size, bytes: limitedBytes(this.state) },
+      removedNodeCount: removedNodes.rows.size,
+      claimCounts: locks
+        .values()
+        .map(({ claims }) => claims.length)
+        .filter((count) => count > 1),
       services: services
         .values()
         .map(({ record, instances, bytes }) => ({ name: record.name, count: instances.size, bytes })),

@@ -66,6 +66,10 @@ export interface StateSizes {
   readonly total: Amounts;
   readonly tokens: { readonly count: number; readonly bytes: number };
   readonly machines: { readonly count: number; readonly bytes: number };
+  /** The number of removed client nodes that the state remembers. */
+  readonly removedNodeCount: number;
+  /** The number of claims of each lock for which somebody waits. */
+  readonly claimCounts: readonly number[];
   /** The instances of each service, and the size of their definitions. */
   readonly services: readonly { readonly name: string; readonly count: number; readonly bytes: number }[];
 }

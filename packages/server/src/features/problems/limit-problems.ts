@@ -29,7 +29,7 @@ const ACCOUNT_TEXTS: Partial<Record<NodeResource, string>> = {
 
 /** Finds the limits of the replicated state that are nearly reached. */
 export function* limitProblems(
-  { total, tokens, machines, services }: StateSizes,
+  { total, tokens, machines, removedNodeCount, claimCounts, services }: StateSizes,
   stateBytesMax: number,
 ): Generator<Finding> {
   // A state beyond its limit has the problem `stateFull`.
@@ -56,6 +56,20 @@ export function* limitProblems(
     yield limit(
       `The cluster has records of ${countText(machines.count, "machine")}, and room for the metadata of ${roomText(machines, LIMITS.serviceBytesMax)}`,
       "At that limit, the catalog takes no further nodes or metadata. Remove the machines that are gone with `dister node rm`.",
+    );
+  }
+  if (isNear(removedNodeCount, LIMITS.removedNodesMax)) {
+    yield limit(
+      `The cluster refuses the certificates of ${countText(removedNodeCount, "removed client node")}, and can remember ${numberText(LIMITS.removedNodesMax)}`,
+      "At that limit, the oldest removals are forgotten. That matters only if their certificates have not expired. Replacing the CA ends them all.",
+    );
+  }
+  // Those who see problems need not have the right to read keys, so the title names no lock.
+  const fullLockCount = claimCounts.filter((count) => isNear(count, LIMITS.claimsPerLockMax)).length;
+  if (fullLockCount > 0) {
+    yield limit(
+      `At least ${100 * QUOTA_WARNING_PART} % of the ${numberText(LIMITS.claimsPerLockMax)} claims that a lock can have are taken for ${countText(fullLockCount, "lock")}`,
+      "At that limit, further claims are refused. Run `dister lock ls` to see which, and let fewer programs wait for one lock.",
     );
   }
   for (const service of services) yield* serviceLimitProblems(service);

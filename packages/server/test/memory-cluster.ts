@@ -265,6 +265,7 @@ export class MemoryCluster {
       connectedTo?: readonly TestNode[];
       name?: string;
       agent?: AgentOptions;
+      network?: HostNetwork;
       group?: string;
       cacheBytes?: number;
       holdMs?: number;
@@ -287,7 +288,7 @@ export class MemoryCluster {
       self,
       transport: peer,
       rpc,
-      network: NO_NETWORK,
+      network: options.network ?? NO_NETWORK,
       clock: this.#clock,
       scheduler: new TurnScheduler(this.#clock),
       rng: systemRng,

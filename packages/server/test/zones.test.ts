@@ -45,6 +45,23 @@ it("the metadata of a client node reaches its machine and its instances after th
   });
 });
 
+it("an instance at a further address of a client node's machine is in its zone, also if the address comes later", async () => {
+  const { server, finish } = await beforeFinish();
+  await finish();
+  const addresses = ["127.0.1.1"];
+  const interfaces = () => addresses.map((address) => ({ address, prefixLength: 24, internal: false }));
+  const network = { lookup: async () => [], interfaces };
+  await ready(await cluster!.startClient(9, { peers: [1], network, agent: { meta: { zone: "east" } } }));
+  const instances = ["127.0.1.1", "127.0.1.2"].map((host) => ({ id: host, host, port: 80, weight: 1, checks: [] }));
+  await server.node.write({ type: "instanceSet", services: [{ name: "web", instances }] });
+  const zones = () => server.state.service("web")!.instances.map(({ machineZone }) => machineZone);
+  await expect.poll(zones, { timeout: 15_000 }).toEqual(["east", undefined]);
+  addresses.push("127.0.1.2");
+  await expect.poll(zones, { timeout: 15_000 }).toEqual(["east", "east"]);
+  await request(server, "PUT", "/api/v1/zones/east/mode", { mode: "draining", force: true });
+  expect(server.state.service("web")!.instances).toMatchObject([{ mode: "draining" }, { mode: "draining" }]);
+});
+
 it("the upgrade gives the instances of an external node the zone that this node has had before", async () => {
   const { server, finish } = await beforeFinish();
   await server.node.write({ type: "machineSet", name: "far", address: "far.invalid", meta: { zone: "west" } });

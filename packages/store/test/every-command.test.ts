@@ -127,7 +127,12 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   machineStop: fc.record({ agent: text }),
   machineSet: fc.record({ name: text, address: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries) }),
   machineMeta: fc.record(
-    { name: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries), aliases: few(text) },
+    {
+      name: text,
+      meta: few(fc.tuple(text, text)).map(Object.fromEntries),
+      aliases: few(text),
+      reportedAddresses: few(text),
+    },
     { requiredKeys: ["name", "meta"] },
   ),
   zoneMode: fc.record(

@@ -16,7 +16,11 @@ function expectedZone(store: Store, { agent, machine, member, local, host }: Ser
     if (machine !== undefined) return one.name.toLowerCase() === machine.toLowerCase();
     return !one.addressTaken && one.aliases.includes((member ?? local ?? host)!);
   });
-  const zones = new Set(own.flatMap(({ meta }) => meta["zone"] ?? []));
+  const isByAddress = own.length === 0 && agent === undefined && machine === undefined;
+  const reporting = store
+    .machines()
+    .filter((one) => !one.addressTaken && one.reportedAddresses?.includes((member ?? local ?? host)!));
+  const zones = new Set((isByAddress ? reporting : own).flatMap(({ meta }) => meta["zone"] ?? []));
   return zones.size === 1 ? [...zones][0] : undefined;
 }
 
@@ -93,4 +97,24 @@ test("the drain of a zone needs force to take the last instance, and its end lea
   expect(use()).toBe("unused");
   await setMode("active");
   expect(use()).toBe("used");
+});
+
+test("an instance at a second address follows the zone and its drain, until another machine proves to have the address", async () => {
+  const { store, apply, register, setMode, setZoneMode, use } = await start(6);
+  const host = "127.0.1.9";
+  await register({ id: "2", agent: undefined, host });
+  await apply({ type: "machineMeta", name: "web1", meta: { zone: "east" }, reportedAddresses: [host] });
+  expect(store.instance({ service: "web", id: "2" })).toMatchObject({ machineZone: "east" });
+  await setMode("draining");
+  expect(use("2"), "a node cannot drain an address that it only claims").toBe("used");
+  expect((await setZoneMode("draining")).error?.message).toContain("no instance in use of web");
+  await setZoneMode("draining", true);
+  expect(use("2")).toBe("unused");
+  await setZoneMode("active");
+  expect(use("2")).toBe("used");
+  await setZoneMode("draining", true);
+  await apply({ type: "machineSet", name: "other", address: host, meta: {} });
+  await apply({ type: "machineMeta", name: "other", meta: {}, aliases: [host] });
+  expect(store.instance({ service: "web", id: "2" })).not.toHaveProperty("machineZone");
+  expect(use("2")).toBe("used");
 });

@@ -97,7 +97,8 @@ export class RandomCluster {
   };
 
   #ofZone(name: string, aliases: readonly string[] | undefined): Command {
-    if (this.#chance(0.6)) return { type: "machineMeta", name, meta: this.#zoneMeta(), aliases };
+    if (this.#chance(0.6))
+      return { type: "machineMeta", name, meta: this.#zoneMeta(), aliases, reportedAddresses: this.#some(HOSTS) };
     const mode = this.#pick(["active", "draining"] as const);
     return { type: "zoneMode", zone: this.#pick(ZONES), mode, isForced: this.#pick([true, undefined] as const) };
   }

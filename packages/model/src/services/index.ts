@@ -2,6 +2,7 @@
 
 export { redactField, redactInstance, SECRET_CHECK_FIELDS, splitSecret } from "./check-secrets.ts";
 export {
+  aliasKey,
   hasOwnDrain,
   isAway,
   isMachineForgotten,

@@ -60,12 +60,17 @@ export function isOfAgent({ agent }: Pick<InstanceSpec, "agent">, machine: Machi
 export function machineKeyOf({ agent, machine, member, local, host }: InstanceSpec): string {
   if (agent !== undefined) return `agent ${agent}`;
   if (machine !== undefined) return `name ${machine.toLowerCase()}`;
-  return `alias ${member ?? local ?? host}`;
+  return aliasKey(member ?? local ?? host);
+}
+
+/** Returns the key of the instances that belong to a machine by an address, or by the id of a member. */
+export function aliasKey(alias: string | undefined): string {
+  return `alias ${alias}`;
 }
 
 /** Returns the keys by which instances are matched to a machine. See {@link machineKeyOf}. */
 export function machineKeys({ name, agent, aliases }: Pick<Machine, "name" | "agent" | "aliases">): string[] {
-  const keys = [`name ${name.toLowerCase()}`, ...aliases.map((alias) => `alias ${alias}`)];
+  const keys = [`name ${name.toLowerCase()}`, ...aliases.map(aliasKey)];
   return agent === undefined ? keys : [`agent ${agent}`, ...keys];
 }
 

@@ -81,7 +81,7 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   machineMeta: {
     tag: 33,
     since: ZONES_VERSION,
-    codec: struct({ name: NAME, meta: META, aliases: optional(ALIASES) }),
+    codec: struct({ name: NAME, meta: META, aliases: optional(ALIASES), reportedAddresses: optional(ALIASES) }),
     grows: ({ meta }) => (Object.keys(meta).length > 0 ? "services" : "nothing"),
     apply: setAgentMeta,
   },
@@ -263,12 +263,14 @@ function set({ name, address, meta, consul }: Omit<MachineSetCommand, "type">, c
   return describe(context, machine, old);
 }
 
-function setAgentMeta({ name, meta, aliases }: Omit<MachineMetaCommand, "type">, context: Context): number {
+function setAgentMeta(command: Omit<MachineMetaCommand, "type">, context: Context): number {
+  const { name, meta, aliases, reportedAddresses } = command;
   const old = context.state.machines.get(name);
   if (old === undefined) throw new Rejection("DISTER_ERR_MACHINE_NOT_FOUND", { name });
-  const { hasAgentMeta: _hasAgentMeta, ...base } = old;
+  const { hasAgentMeta: _hasAgentMeta, reportedAddresses: _reportedAddresses, ...base } = old;
   const source = Object.keys(meta).length > 0 && { hasAgentMeta: true as const };
-  return describe(context, { ...base, meta, ...source, aliases: aliases ?? old.aliases }, old);
+  const reported = reportedAddresses && { reportedAddresses };
+  return describe(context, { ...base, meta, ...source, ...reported, aliases: aliases ?? old.aliases }, old);
 }
 
 /** Stores a machine with new metadata. It has the drain of the zone that it is in now, and no longer that of another zone. */

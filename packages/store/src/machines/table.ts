@@ -48,6 +48,7 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     backupLogId: optional(uint()),
     hasAgentMeta: optional(constant(true)),
     zoneDrain: optional(struct<ZoneDrain>({ reason: REASON, isOnlyDrain: flag })),
+    reportedAddresses: optional(ALIASES),
   }),
   keyOf: ({ name }) => name.toLowerCase(),
   rows: ({ machines }) => machines.rows,

@@ -8,7 +8,7 @@ import { type InstanceChange, type InstanceName, type Machine, stateVersionOf } 
 import { changeInstances, deleteInstances } from "./apply-services.ts";
 import { withNewDeadline } from "./health.ts";
 import { ZONES_VERSION } from "./machine-zones.ts";
-import { inZoneOfMachine, machineChecksOf, onItsMachine } from "./on-its-machine.ts";
+import { machineChecksOf, onItsMachine, withZoneAndDrain } from "./on-its-machine.ts";
 import type { Context } from "./service-edit.ts";
 
 /** Stores a machine and emits its event. Its instances do not change. @param given - null removes it. */
@@ -106,12 +106,12 @@ export function updateDrains(context: Context): number {
   );
 }
 
-/** Gives each instance the zone of its machine. This follows every command, so no change of a machine can miss its instances. */
+/** Gives each instance the zone of its machine, and its drain. This follows every command, so no change of a machine can miss its instances. */
 export function updateZones(context: Context): void {
   const { services, membership } = context.state;
   if (stateVersionOf(membership) < ZONES_VERSION) return;
   const wrong = services.withWrongZone();
-  if (wrong.length > 0) changeInstances(context, wrong, (old) => inZoneOfMachine(context, old));
+  if (wrong.length > 0) changeInstances(context, wrong, (old) => withZoneAndDrain(context, old));
 }
 
 /** Removes a machine, and the instances of its agent (the node on that machine). The caller must end the machine's lease. */

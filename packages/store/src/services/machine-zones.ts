@@ -1,4 +1,4 @@
-import { machineKeys, zoneOfMachine } from "@dister/model/services";
+import { aliasKey, machineKeys, zoneOfMachine } from "@dister/model/services";
 import type { Machine } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 
@@ -13,10 +13,17 @@ export interface ZoneListener {
   zoneDrainChanged(zone: string): void;
 }
 
+/** For each key, the number of machines in each zone that have this key. */
+type ZoneCounts = Map<string, Map<string, number>>;
+
 /** Indexes the zones of machines. A zone exists only through its machines, and is drained while they record that. */
 export class MachineZones {
-  /** For each key of `machineKeys`, the number of machines in each zone that have this key. */
-  readonly #byKey = new Map<string, Map<string, number>>();
+  /** By the keys of `machineKeys`. */
+  readonly #byKey: ZoneCounts = new Map();
+  /** By the keys of the addresses that agents have reported. */
+  readonly #byReportedKey: ZoneCounts = new Map();
+  /** For each key of an alias, the machines without a zone that have it. */
+  readonly #withoutZone = new Attachments<string, Machine>();
   /** The machines of each zone. */
   readonly #machines = new Attachments<string, Machine>();
   /** The machines of each zone that record its drain. */
@@ -27,15 +34,27 @@ export class MachineZones {
     this.#listener = listener;
   }
 
-  /** Returns the zone of the instances with this key. If machines in different zones share an address, that address has no zone. */
+  /**
+   * Returns the zone of the instances with this key. If machines in different zones share an address, that address has no zone.
+   * A reported address counts only if it is no machine's alias, so that a node cannot claim the instances of another machine.
+   */
   ofKey(machineKey: string): string | undefined {
-    const zones = this.#byKey.get(machineKey);
+    const zones =
+      this.#byKey.get(machineKey) ??
+      (this.#withoutZone.count(machineKey) > 0 ? undefined : this.#byReportedKey.get(machineKey));
     return zones?.size === 1 ? zones.keys().next().value : undefined;
   }
 
   /** Returns the machines of a zone, in no defined order. */
   machinesOf(zone: string): Machine[] {
     return this.#machines.of(zone);
+  }
+
+  /** Returns the keys of the instances that the drain of a zone reaches through its machines. */
+  keysOf(zone: string): Set<string> {
+    const machines = this.machinesOf(zone);
+    const reported = machines.flatMap(reportedKeys).filter((key) => this.ofKey(key) === zone);
+    return new Set([...machines.flatMap(machineKeys), ...reported]);
   }
 
   /** Returns the drain of a zone. Between two commands, all its machines record the same reason. */
@@ -47,8 +66,8 @@ export class MachineZones {
 
   replace(old: Machine | undefined, next: Machine | undefined): void {
     const zones = new Set([old, next].flatMap((machine) => zoneOfMachine(machine) ?? []));
-    if (zones.size === 0) return;
-    const zonesBefore = new Map([old, next].flatMap(zonedKeys).map((key) => [key, this.ofKey(key)]));
+    const keys = [old, next].flatMap((machine) => (machine ? [...zonedKeys(machine), ...reportedKeys(machine)] : []));
+    const zonesBefore = new Map(keys.map((key) => [key, this.ofKey(key)]));
     const drainedBefore = new Set(zones.values().filter((zone) => this.drainOf(zone)));
     if (old !== undefined) this.#count(old, -1);
     if (next !== undefined) this.#count(next, 1);
@@ -60,22 +79,36 @@ export class MachineZones {
 
   #count(machine: Machine, sign: 1 | -1): void {
     const zone = zoneOfMachine(machine);
-    if (zone === undefined) return;
     const change = sign === 1 ? "add" : "delete";
+    if (zone === undefined) {
+      for (const key of addressKeys(machine, machine.aliases)) this.#withoutZone[change](key, machine);
+      return;
+    }
     this.#machines[change](zone, machine);
     if (machine.zoneDrain) this.#drained[change](zone, machine);
-    for (const key of zonedKeys(machine)) {
-      const counts = this.#byKey.getOrInsertComputed(key, () => new Map());
-      const count = (counts.get(zone) ?? 0) + sign;
-      if (count > 0) counts.set(zone, count);
-      else counts.delete(zone);
-      if (counts.size === 0) this.#byKey.delete(key);
-    }
+    for (const key of zonedKeys(machine)) countZone(this.#byKey, key, zone, sign);
+    for (const key of reportedKeys(machine)) countZone(this.#byReportedKey, key, zone, sign);
   }
 }
 
-/** The keys of the instances that get the zone of a machine. An address that another machine has taken is that machine's. */
-function zonedKeys(machine: Machine | undefined): string[] {
-  if (machine === undefined) return [];
-  return machineKeys(machine.addressTaken ? { ...machine, aliases: [] } : machine);
+function countZone(byKey: ZoneCounts, key: string, zone: string, sign: 1 | -1): void {
+  const counts = byKey.getOrInsertComputed(key, () => new Map());
+  const count = (counts.get(zone) ?? 0) + sign;
+  if (count > 0) counts.set(zone, count);
+  else counts.delete(zone);
+  if (counts.size === 0) byKey.delete(key);
+}
+
+/** The keys of the instances that get the zone of a machine in any case. */
+function zonedKeys(machine: Machine): string[] {
+  return [...machineKeys({ ...machine, aliases: [] }), ...addressKeys(machine, machine.aliases)];
+}
+
+function reportedKeys(machine: Machine): string[] {
+  return addressKeys(machine, machine.reportedAddresses ?? []);
+}
+
+/** A machine whose address another one has taken has no addresses. */
+function addressKeys({ addressTaken }: Machine, addresses: readonly string[]): string[] {
+  return addressTaken ? [] : [...new Set(addresses)].map(aliasKey);
 }

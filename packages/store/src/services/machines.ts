@@ -11,13 +11,16 @@ import { MachineZones, type ZoneListener } from "./machine-zones.ts";
 /** Estimated memory of a machine without metadata, and the overhead of each metadata entry. */
 const MACHINE_BYTES = 700;
 const META_BYTES = 64;
+const ADDRESS_BYTES = 16;
 
 /**
  * Returns the estimated memory of a machine's record, in bytes, which counts toward the limit of the token that owns the record.
  */
-export function machineBytes({ meta, consul }: Pick<Machine, "meta" | "consul">): number {
+export function machineBytes(machine: Pick<Machine, "meta" | "consul" | "reportedAddresses">): number {
+  const { meta, consul, reportedAddresses = [] } = machine;
   const entries = [...Object.entries(meta), ...Object.entries(consul?.taggedAddresses ?? {})];
-  const bytes = MACHINE_BYTES + textBytes(consul?.id ?? "");
+  const addressBytes = reportedAddresses.reduce((sum, address) => sum + ADDRESS_BYTES + textBytes(address), 0);
+  const bytes = MACHINE_BYTES + textBytes(consul?.id ?? "") + addressBytes;
   return entries.reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), bytes);
 }
 
@@ -102,9 +105,10 @@ export class Machines {
     return this.#values;
   }
 
-  /** Whether an instance is on a drained machine, or names a drained zone as its own. */
+  /** Whether an instance is on a drained machine, or it or its machine is in a drained zone. */
   drains(instance: InstanceSpec): boolean {
-    return this.#drained.count(machineKeyOf(instance)) > 0 || this.zones.drainOf(ownZoneOf(instance)) !== undefined;
+    if (this.#drained.count(machineKeyOf(instance)) > 0) return true;
+    return (this.zones.drainOf(ownZoneOf(instance)) ?? this.zones.drainOf(this.zoneOf(instance))) !== undefined;
   }
 
   /** Returns the zone of an instance's machine. */

@@ -20,7 +20,7 @@ const VOUCHING_LEASE_MS_MAX = 60_000;
  * machine has its address, and what its checks say. Returns the same object if nothing changes.
  */
 export function onItsMachine(context: Context, settings: ServiceSettings, old: ServiceInstance): ServiceInstance {
-  const drained = withMachineDrain(inZoneOfMachine(context, old), context.state.machines.drains(old));
+  const drained = withZoneAndDrain(context, old);
   const isAway = lacksAgent(context, drained);
   const present = isAway === (drained.away ?? false) ? drained : withAway(context, settings, drained, isAway);
   const isReplaced = isInDoubt(present) && isAtTakenAddress(context, present);
@@ -31,8 +31,12 @@ export function onItsMachine(context: Context, settings: ServiceSettings, old: S
   return { ...rest, ...(machineChecks && { machineChecks }) };
 }
 
-/** Returns an instance with the zone of its machine; the same object if nothing changes. */
-export function inZoneOfMachine({ state }: Context, old: ServiceInstance): ServiceInstance {
+/** Returns an instance with the zone and the drain of its machine; the same object if nothing changes. */
+export function withZoneAndDrain(context: Context, old: ServiceInstance): ServiceInstance {
+  return withMachineDrain(inZoneOfMachine(context, old), context.state.machines.drains(old));
+}
+
+function inZoneOfMachine({ state }: Context, old: ServiceInstance): ServiceInstance {
   const machineZone = stateVersionOf(state.membership) < ZONES_VERSION ? undefined : state.machines.zoneOf(old);
   if (machineZone === old.machineZone) return old;
   const { machineZone: _old, ...instance } = old;

@@ -6,12 +6,12 @@ import {
   isHealthy,
   isInDoubt,
   machineKeyOf,
-  machineKeys,
   ownZoneOf,
   ServiceState,
 } from "@dister/model/services";
 import { type LeaseId, LIMITS, type ServiceInstance } from "@dister/types";
 import { CHECK_TIMING, type InstanceName, type ServiceRecord, type Writers } from "@dister/types/internal";
+import type { AccessRowState } from "../core/access-row.ts";
 import { Attachments } from "../core/attachments.ts";
 import { Deadlines } from "../core/deadlines.ts";
 import type { LeaseIds } from "../core/fields.ts";
@@ -52,7 +52,7 @@ function probesPerMinute({ checks }: ServiceInstance): number {
 }
 
 /** The part of the state that services use. */
-export interface ServicesState extends LeaseIds, LedgerState {
+export interface ServicesState extends AccessRowState, LeaseIds, LedgerState {
   readonly services: Services;
   readonly machines: Machines;
 }
@@ -173,9 +173,7 @@ export class Services {
 
   /** Returns the instances that are on the machines of a zone, or name it as their own, sorted by service and position. */
   inZone(zone: string): StoredInstance[] {
-    const keys = this.#machines.zones.machinesOf(zone).flatMap(machineKeys);
-    const onMachines = [...new Set(keys)].flatMap((key) => this.#onMachine.of(key));
-    return this.#sorted([...new Set([...onMachines, ...this.#namingZone.of(zone)])]);
+    return this.#sorted(this.#keysInZone(zone));
   }
 
   /** Returns the instances of an owner, sorted by service and position. */
@@ -203,7 +201,7 @@ export class Services {
 
   /** Call this when a zone has been drained, or is no longer drained. */
   zoneDrainChanged(zone: string): void {
-    for (const key of this.#namingZone.each(zone)) this.#indexDrain(key, this.#instances.get(key)!.instance);
+    for (const key of this.#keysInZone(zone)) this.#indexDrain(key, this.#instances.get(key)!.instance);
   }
 
   /** Returns the instances whose field `machineZone` differs from the zone of their machine, sorted by service and position. */
@@ -214,6 +212,7 @@ export class Services {
   /** Call this when the zone of the instances with this `machineKeyOf` may have changed. */
   machineZoneChanged(machineKey: string): void {
     for (const key of this.#onMachine.each(machineKey)) this.#indexZone(key, this.#instances.get(key)!.instance);
+    this.drainChanged(machineKey);
   }
 
   countOfLease(lease: LeaseId): number {
@@ -285,6 +284,11 @@ export class Services {
     if (old !== undefined && isInDoubt(old.instance)) service.lastResorts.delete(old.instance);
     if (next !== undefined && isInDoubt(next.instance)) service.lastResorts.add(next.instance);
     service.replace(name.id, next?.instance);
+  }
+
+  #keysInZone(zone: string): string[] {
+    const onMachines = [...this.#machines.zones.keysOf(zone)].flatMap((key) => this.#onMachine.of(key));
+    return [...new Set([...onMachines, ...this.#namingZone.of(zone)])];
   }
 
   #indexDrain(key: string, instance: ServiceInstance | undefined): void {

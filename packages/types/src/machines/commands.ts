@@ -44,7 +44,7 @@ export interface MachineSetCommand extends Pick<Machine, "name" | "address" | "m
 }
 
 /** Replaces the metadata of a machine with that of its agent. Rejected with `DISTER_ERR_MACHINE_NOT_FOUND`. */
-export interface MachineMetaCommand extends Pick<Machine, "name" | "meta"> {
+export interface MachineMetaCommand extends Pick<Machine, "name" | "meta" | "reportedAddresses"> {
   readonly type: "machineMeta";
   /** Present for a member: its aliases, by which the instances without an agent get its zone. */
   readonly aliases?: readonly string[] | undefined;

@@ -34,6 +34,11 @@ export interface Machine {
    * it matches one of them.
    */
   readonly aliases: readonly string[];
+  /**
+   * The addresses of its network interfaces, if its agent has given it a zone. Nobody has verified them, so they only decide the zone
+   * of instances at an address that is no machine's alias.
+   */
+  readonly reportedAddresses?: readonly string[] | undefined;
   readonly mode: MachineMode;
   /** Metadata from its agent, or else from Consul's `catalog/register`. The name `zone` sets the machine's zone. */
   readonly meta: Readonly<Record<string, string>>;

@@ -154,7 +154,7 @@ export class AgentServer {
     const machine = this.#ownMachine(request, from);
     const { address, agent } = machine;
     const member = from.role === ROLE.client ? undefined : membership().members.find(({ id }) => id === from.id);
-    const sender = { machine, member, writer: auth && { auth } };
+    const sender = { machine, member, addresses: request.addresses, writer: auth && { auth } };
     const meta = request.meta && (await storeAgentMeta(request.meta, sender, this.#parts));
     const { version, checks } = agents.checksOf(agent!);
     const offset = version === request.version ? request.offset : 0;

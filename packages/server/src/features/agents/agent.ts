@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { type Backoff, backoffMs, withJitter } from "@dister/model/scheduling";
 import type { IdentityFile } from "@dister/raft/internal/identity";
 import { type Clock, DisterError, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
@@ -146,8 +147,8 @@ export class Agent {
     this.#parts = parts;
     this.#options = options;
     this.#hasHadIp = parts.identity.current.ownIp === parts.self.info().ip;
-    this.#readAddresses();
     this.#meta = new OwnMeta(options);
+    this.#readAddresses();
     this.#directory =
       options.directory &&
       new ServiceDirectory({
@@ -341,14 +342,18 @@ export class Agent {
   #readAddresses(): void {
     const { network, self } = this.#parts;
     const reachable = network.interfaces().filter(({ address, internal }) => !internal && !address.startsWith("fe80:"));
+    const before = this.#addresses;
     this.#addresses = reachable.slice(0, AGENT_ADDRESSES_MAX).map(({ address }) => address);
     this.#hasHadIp ||= this.#addresses.includes(self.info().ip);
+    if (this.zone === undefined || isDeepStrictEqual(before, this.#addresses)) return;
+    this.#meta.sendAgain();
+    this.#isOutdated.resolve();
   }
 
   #joinOnce(): Promise<string> {
     if (this.#joined !== undefined) return this.#joined;
     const joined = this.#joinAsRecorded().then(async (id) => {
-      this.#meta.joined();
+      this.#meta.sendAgain();
       await this.#saveName();
       return id;
     });

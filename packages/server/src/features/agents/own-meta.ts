@@ -7,7 +7,7 @@ type Values = Readonly<Record<string, string>>;
 /**
  * The metadata that a node gives its own machine: its settings, and the names in its service files that the settings lack.
  *
- * `#outcome` is undefined after each join and each reading of the files, and then has the last answer of a server. The agent sends
+ * `#outcome` is undefined after each join, change of addresses, and reading of the files, and then has the last answer of a server. The agent sends
  * the metadata with each sync until it is `stored`.
  */
 export class OwnMeta {
@@ -64,8 +64,8 @@ export class OwnMeta {
     this.#outcome = undefined;
   }
 
-  /** After a join, the cluster may have a new record of the machine. */
-  joined(): void {
+  /** After a join, the cluster may have a new record of the machine. And the addresses of the machine are stored with its zone. */
+  sendAgain(): void {
     this.#current = { ...this.#current };
     this.#outcome = undefined;
   }

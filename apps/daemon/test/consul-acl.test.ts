@@ -195,6 +195,42 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     }
   });
 
+  test("a rule for a service reaches no instance that was registered in another case", async () => {
+    const name = `shop${count++}`;
+    const Name = name.replace("s", "S");
+    const ID = `upper-${name}`;
+    const Node = `node-${name}`;
+    const register = (Service: object) =>
+      statusOf(root, "PUT /v1/catalog/register", { Node, Address: "127.0.0.9", Service });
+    const deregister = (caller: Caller) => statusOf(caller, "PUT /v1/catalog/deregister", { Node, ServiceID: ID });
+    const rulesFor = (service: string) => rule(`service "${service}"`, "write") + rule('node_prefix ""', "read");
+    expect(await register({ Service: Name, ID })).toBe(200);
+    expect(await refusal("PUT policy", { Name: name, Rules: rulesFor(name) })).toMatch(
+      /^400 .*has an instance named "Shop/,
+    );
+    expect(await deregister(root)).toBe(200);
+
+    const lower = callerOf(await token(await policy(rulesFor(name))));
+    const upper = callerOf(await token(await policy(rulesFor(Name))));
+    expect([await register({ Service: name }), await register({ Service: Name, ID })]).toEqual([200, 200]);
+    const reads = [
+      ...[name, Name].flatMap((one) => [`/v1/health/service/${one}`, `/api/v1/services/${one}`]),
+      `/v1/catalog/node/${Node}`,
+    ];
+    const showing = async (caller: Caller) => {
+      const replies = await Promise.all(reads.map((path) => caller.send(`GET ${path}`)));
+      return reads.filter((_path, at) => replies[at]!.text.includes(ID));
+    };
+    await expect.poll(() => showing(upper)).toEqual(reads.slice(2));
+    expect(await showing(lower)).toEqual([]);
+    expect(await deregister(lower)).toBe(403);
+    expect(await statusOf(lower, `DELETE /api/v1/services/${Name}`)).toBe(403);
+
+    const instances = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], consul: { name: Name } }];
+    const { text } = await root.send(`PUT /api/v1/services/${name}`, { instances });
+    expect(text).toContain("the same rule for both names");
+  });
+
   test("many changes at once all succeed, and so do the writes of others", async () => {
     const policies = await Promise.all(Array.from({ length: 10 }, () => policy("")));
     await token(...policies);

@@ -37,6 +37,8 @@ function tokenPolicies(): string[][] {
     ...["", 'acl = "write"', ...alone].map((policy) => [policy]),
     [rule('key_prefix "a"', "write"), rule('key_prefix "a/"', "read")],
     [rule('service "web"', "write"), rule('node_prefix ""', "write")],
+    [rule('service "web"', "write"), rule('node_prefix ""', "read")],
+    [rule('service "Web"', "write"), rule('node_prefix ""', "read")],
     ...Array.from({ length: RANDOM_TOKENS }, () => Array.from({ length: pick([1, 2, 3]) }, randomPolicy)),
   ];
 }
@@ -112,6 +114,8 @@ function marksIn({ text }: Reply): Set<string> {
 
 test.skipIf(!HAS_CONSUL)("no token gets more than in Consul", async () => {
   const [consul, dister] = await Promise.all([startConsul(), startDister()]);
+  // dister refuses the first policy for `web` while that service holds an instance named `Web`.
+  expect(await dister.token("first", [rule('service "web"', "read")])).toBeDefined();
   const calls = [...READS, ...WRITES];
   const excess: string[] = [];
   const allowed = new Set<Call>();

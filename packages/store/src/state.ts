@@ -1,7 +1,8 @@
 import { defaultQuota, stateVersionOf } from "@dister/types/internal";
 import { RemovedNodes } from "./access/removed-nodes.ts";
-import { type AccessState, getAccess } from "./access/table.ts";
+import type { AccessState } from "./access/table.ts";
 import { StoredTokens } from "./access/tokens.ts";
+import { getAccess } from "./core/access-row.ts";
 import { Attachments } from "./core/attachments.ts";
 import { Ledger } from "./core/ledger.ts";
 import { RowMap } from "./core/row-map.ts";

@@ -25,6 +25,8 @@ const keyWrite = (key: string): Call => [`PUT kv/${key}`, `mark-${key.replace("@
 export const SETUP: readonly Call[] = [
   ...KEYS.map(keyWrite),
   ...SERVICES.map(registration),
+  // The id is the name, because Consul 1.7.3 hides an instance with another id in `catalog/node`, even from a rule for its service.
+  ["PUT catalog/register", { Node: "ext4", Address: ADDRESS, Service: { Service: "Web", Tags: ["mark-upper"] } }],
   ...NODES.map(external),
   NODE_CHECK,
   ["PUT agent/maintenance?enable=false"],
@@ -50,6 +52,7 @@ export const READS: readonly Call[] = [
     ...[...NODES, "node2"].flatMap((name) =>
       ["catalog/node", "catalog/node-services", "health/node", "session/node"].map((route) => `${route}/${name}`),
     ),
+    ...["health/service/Web", "catalog/service/Web", "catalog/node/ext4", "catalog/node-services/ext4"],
     ...["catalog/services", "catalog/nodes", "health/state/any", "agent/services", "agent/checks", "agent/members"],
     ...["agent/self", "session/list", "session/info/SESSION", "operator/raft/configuration"],
     ...["acl/tokens", "acl/policies", "acl/token/self"],
@@ -64,6 +67,7 @@ export const WRITES: readonly Call[] = [
   ...KEYS.flatMap((key): Call[] => [keyWrite(key), [`PUT kv/${key}?cas=0`], txn("set", key), [`DELETE kv/${key}`]]),
   ...PREFIXES.flatMap((prefix): Call[] => [[`DELETE kv/${prefix}?recurse`], txn("delete-tree", prefix)]),
   ["PUT agent/service/register", { Name: "Web", ID: "web" }],
+  ["PUT catalog/deregister", { Node: "ext4", ServiceID: "Web" }],
   ...SERVICES.flatMap((name): Call[] => [
     registration(name),
     ["PUT agent/check/register", { Name: "further", CheckID: `further-${name}`, ServiceID: name, TTL: "1h" }],

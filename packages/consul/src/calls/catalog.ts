@@ -1,4 +1,4 @@
-import { describePolicyRule } from "@dister/model/access";
+import { describePolicyRule, findPolicyWithoutSpelling } from "@dister/model/access";
 import {
   type CatalogNode,
   CatalogNodes,
@@ -14,7 +14,7 @@ import { ConsulError, nameTaken } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
 import type { ConsulCall } from "./call.ts";
-import { instanceReadNeed, spellingNeeds } from "./policy-needs.ts";
+import { instanceReadNeed } from "./policy-needs.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its Consul service id, or by the id of one of its checks. */
@@ -70,7 +70,7 @@ export class Catalog {
 
   /**
    * Returns the name in dister under which a service is registered. The name is lowercased, unless the service already exists
-   * with another spelling, or the caller can write only the given spelling.
+   * with another spelling, the caller can write only the given spelling, or a policy allows more for the other one.
    * @throws DisterError `DISTER_ERR_DENIED` if the policies of the caller do not allow this spelling.
    */
   registeredName(name: string, access: BackendCall): string {
@@ -85,9 +85,14 @@ export class Catalog {
     }
     const folded = foldedName(name);
     const mayWrite = (one: string): boolean => access.allows({ right: "service:write", name: one });
+    const { state } = this.#backend;
+    const fits = (service: string): boolean =>
+      mayWrite(service) &&
+      findPolicyWithoutSpelling(state.access().roles.values(), { service, spelling: name }) === undefined;
     const stored = this.storedName(name);
-    if (this.#backend.state.service(stored) !== undefined && mayWrite(stored)) return stored;
-    return mayWrite(folded) || !mayWrite(name) ? folded : name;
+    if (state.service(stored) !== undefined && fits(stored)) return stored;
+    const needsEncoding = folded !== name.toLowerCase();
+    return fits(folded) || needsEncoding || !mayWrite(name) ? folded : name;
   }
 
   /** Returns the instances of a service, in the order of their registration. */
@@ -229,9 +234,8 @@ export function entriesIn(services: readonly Service[], has: (entry: Entry) => b
 
 /** Returns the entries that the caller can write or, if there are none, the entries that it can read. */
 function visible(entries: readonly Entry[], access: BackendCall): Entry[] {
-  const named = entries.filter((entry) => spellingNeeds(entry, "read").every((need) => access.allows(need)));
-  const own = named.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
-  return own.length > 0 ? own : named.filter(({ service }) => access.allows(instanceReadNeed(service.name)));
+  const own = entries.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
+  return own.length > 0 ? own : entries.filter(({ service }) => access.allows(instanceReadNeed(service.name)));
 }
 
 function nodeKey(name: string): string {

@@ -1,7 +1,6 @@
 // What Consul requires for the calls that no single right of ours stands for (docs/reference/consul-acl.md).
 
 import type { Permission, PolicyNeed, RulePermission } from "@dister/types/internal";
-import { serviceNameOf } from "../base/ids.ts";
 
 /** Returns permissions for which a rule of a policy is also sufficient. */
 export function orPolicy(needs: readonly RulePermission[], policy: PolicyNeed): Permission[] {
@@ -24,10 +23,4 @@ export function agentReadNeed(name: string): Permission {
 /** The permission to read an instance at an agent, for which Consul needs no rule for its node. */
 export function instanceReadNeed(name: string): Permission {
   return { right: "service:read", name, orPolicy: { resource: "service", access: "read", name } };
-}
-
-/** What a policy must also allow for an instance that is registered as `Web`. Here it belongs to `web`, but not in Consul. */
-export function spellingNeeds(entry: Parameters<typeof serviceNameOf>[0], access: PolicyNeed["access"]): Permission[] {
-  const name = serviceNameOf(entry);
-  return name === entry.service.name ? [] : [{ right: "policy", resource: "service", access, name }];
 }

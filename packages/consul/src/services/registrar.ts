@@ -15,7 +15,7 @@ import {
 import { serviceIdOf } from "../base/ids.ts";
 import type { ConsulCall } from "../calls/call.ts";
 import type { Lookup } from "../calls/catalog.ts";
-import { nodeWrite, orPolicy, spellingNeeds } from "../calls/policy-needs.ts";
+import { nodeWrite, orPolicy } from "../calls/policy-needs.ts";
 import type { RouteParts } from "../calls/route.ts";
 import { allCheckIdsOf, type CheckStatus, type Entry } from "../definitions/checks.ts";
 import { Draft } from "../definitions/draft.ts";
@@ -81,11 +81,7 @@ export class Registrar {
     const all = access.allows({ right: "checks" }) ? validated : validated.map(withoutLoopback);
     const reports = drafts.flatMap((draft) => this.#firstReports(draft));
     const services = all.filter((service) => !this.#isStored(service));
-    const replaced = drafts.flatMap((draft) => {
-      const instance = this.stored(draft);
-      return instance === undefined ? [] : spellingNeeds({ service: { name: draft.service }, instance }, "write");
-    });
-    await access.require([...registrationNeeds(all), ...replaced, ...writeNeeds(moved), ...(node?.needs ?? [])]);
+    await access.require([...registrationNeeds(all), ...writeNeeds(moved), ...(node?.needs ?? [])]);
     if (node?.command !== undefined) await access.write(node.command);
     if (services.length > 0) await access.write({ type: "instanceSet", services });
     if (moved.length > 0) await access.write({ type: "instanceDelete", instances: moved.map(nameOf) });
@@ -187,10 +183,11 @@ export function reportOf(
 }
 
 export function writeNeeds(entries: readonly Entry[]): Permission[] {
-  return entries.flatMap((entry): Permission[] => [
-    { right: "service:write", name: entry.service.name, instance: entry.instance.id },
-    ...spellingNeeds(entry, "write"),
-  ]);
+  return entries.map(({ service, instance }) => ({
+    right: "service:write",
+    name: service.name,
+    instance: instance.id,
+  }));
 }
 
 export function nameOf({ service, instance }: Entry): InstanceName {

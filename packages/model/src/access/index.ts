@@ -15,6 +15,7 @@ export {
   coversAll,
   describePolicyRule,
   findLimit,
+  findPolicyWithoutSpelling,
   isReservedName,
   POLICIES_VERSION,
   policiesAllow,

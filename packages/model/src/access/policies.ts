@@ -1,7 +1,7 @@
 // Translates the rules of Consul's policies into ours (docs/reference/consul-acl.md). One of ours is granted only if Consul allows
 // all that it does. That can take rules from several policies, so the translation is made for a token, and not for a policy.
 
-import type { PolicyNeed, PolicyResource, PolicyRule, Right, Rule } from "@dister/types/internal";
+import type { PolicyNeed, PolicyResource, PolicyRule, Right, Rule, StoredRole } from "@dister/types/internal";
 import { isReservedKey } from "../keys/reserved-prefix.ts";
 import { asPrefix, namesOf, prefixesOf } from "./rules.ts";
 
@@ -35,6 +35,28 @@ export function translatedRules(rules: readonly PolicyRule[]): Rule[] {
 /** Whether rules, in which {@link findLimit} has found nothing, allow a call. */
 export function policiesAllow(rules: readonly PolicyRule[], { resource, access, name }: PolicyNeed): boolean {
   if (resource === "service" && name.startsWith(NODES_SCOPE)) return false;
+  return hasRuleFor(rules, { resource, access, name });
+}
+
+/**
+ * Rights apply to the name of a service, but in Consul to the name with which each instance was registered. So no service may hold
+ * an instance in a spelling for which a policy allows less. This returns the first such policy by name.
+ */
+export function findPolicyWithoutSpelling(
+  roles: Iterable<Pick<StoredRole, "name" | "consul">>,
+  { service, spelling = service }: { readonly service: string; readonly spelling: string | undefined },
+): string | undefined {
+  if (spelling === service) return undefined;
+  const allowsLess = (rules: readonly PolicyRule[], access: PolicyRule["access"]): boolean =>
+    hasRuleFor(rules, { resource: "service", access, name: service }) &&
+    !hasRuleFor(rules, { resource: "service", access, name: spelling });
+  const found = [...roles].filter(
+    ({ consul }) => consul !== undefined && (allowsLess(consul.rules, "read") || allowsLess(consul.rules, "write")),
+  );
+  return found.map(({ name }) => name).sort()[0];
+}
+
+function hasRuleFor(rules: readonly PolicyRule[], { resource, access, name }: PolicyNeed): boolean {
   const covers = (rule: PolicyRule): boolean =>
     rule.isPrefix ? name.startsWith(rule.name) : name !== "" && name === rule.name;
   return rules.some((rule) => rule.resource === resource && includes(rule, access) && covers(rule));

@@ -18,24 +18,22 @@ import {
 } from "@dister/types/internal";
 import { encode, flag, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
+import { getAccess } from "../core/access-row.ts";
 import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
 import { assertRevision, REVISIONS_VERSION, type Revised, revisionOf } from "../core/revisions.ts";
-import { assertAdminRemains, assertNoLimit, assertRolesExist, assertSize, isLastingAdmin } from "./conditions.ts";
+import {
+  assertAdminRemains,
+  assertNoLimit,
+  assertRolesExist,
+  assertSize,
+  isLastingAdmin,
+  type SpellingsState,
+} from "./conditions.ts";
 import { type NamesState, nameConflict } from "./node-names.ts";
 import { POLICY_COMMANDS } from "./policy-commands.ts";
 import { REMOVED_NODES_VERSION } from "./removed-nodes.ts";
-import {
-  type AccessState,
-  AUTHORITY,
-  getAccess,
-  ROLE_FIELDS,
-  ROLES,
-  setAccess,
-  TOKEN,
-  TOKEN_ID,
-  tokenBytes,
-} from "./table.ts";
+import { type AccessState, AUTHORITY, ROLE_FIELDS, ROLES, setAccess, TOKEN, TOKEN_ID, tokenBytes } from "./table.ts";
 import { invitedName } from "./tokens.ts";
 
 type Context = ApplyContext<AccessState>;
@@ -43,7 +41,7 @@ type Context = ApplyContext<AccessState>;
 /** Joins through a reusable invitation stop at this size of all tokens, so that room remains for administrators' tokens. */
 export const REUSABLE_BYTES_MAX: number = 0.75 * LIMITS.tokensBytesMax;
 
-export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
+export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState & SpellingsState> = {
   tokenAdd: {
     tag: 11,
     since: ({ token }) => (token.consul === undefined ? versionOfRules(token) : POLICIES_VERSION),

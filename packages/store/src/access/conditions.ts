@@ -1,8 +1,16 @@
 // What must hold for tokens and roles after every command. Each function throws a `Rejection` otherwise.
 
-import { findLimit, isExpired, plainRulesOf, policyRulesOf, rulesOf } from "@dister/model/access";
+import {
+  findLimit,
+  findPolicyWithoutSpelling,
+  isExpired,
+  plainRulesOf,
+  policyRulesOf,
+  rulesOf,
+} from "@dister/model/access";
 import { compareText } from "@dister/model/collections";
-import type { Access, Token } from "@dister/types/internal";
+import type { ServiceInstance } from "@dister/types";
+import type { Access, StoredRole, Token } from "@dister/types/internal";
 import { conflict, Rejection } from "../core/command.ts";
 
 export function assertRolesExist(tokens: readonly Token[], { roles }: Pick<Access, "roles">): void {
@@ -48,6 +56,33 @@ export function assertNoLimit(tokens: readonly Token[], access: Pick<Access, "ro
     throw conflict(
       "policy",
       `in Consul, ${limit} for the ${holder}. In dister, rules only add up: remove or narrow one of them`,
+    );
+  }
+}
+
+/** The part of the state that has the names with which instances were registered. */
+export interface SpellingsState {
+  readonly services: {
+    /** Sorted by name. */
+    values(): readonly {
+      readonly record: { readonly name: string };
+      readonly instances: { values(): Iterable<ServiceInstance> };
+    }[];
+  };
+}
+
+/** A policy for `web` would get more here than in Consul, if that service held an instance that was registered as `Web`. */
+export function assertCoversSpellings(policy: StoredRole, { services }: SpellingsState): void {
+  for (const { record, instances } of services.values()) {
+    const service = record.name;
+    const spellings = new Set(Array.from(instances.values(), ({ consul }) => consul?.name ?? service));
+    const spelling = [...spellings]
+      .sort(compareText)
+      .find((one) => findPolicyWithoutSpelling([policy], { service, spelling: one }) !== undefined);
+    if (spelling === undefined) continue;
+    throw conflict(
+      "policy",
+      `the service ${service} has an instance named "${spelling}", for which the policy ${policy.name} allows less. Give the policy the same rule for both names, or deregister that instance first`,
     );
   }
 }

@@ -5,13 +5,21 @@ import { LIMITS } from "@dister/types";
 import type { Access, StoredRole, Token } from "@dister/types/internal";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
+import { getAccess } from "../core/access-row.ts";
 import { type ApplyContext, type CommandDefinitions, conflict } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
-import { assertAdminRemains, assertNoLimit, assertRolesExist, assertSize, isLastingAdmin } from "./conditions.ts";
+import {
+  assertAdminRemains,
+  assertCoversSpellings,
+  assertNoLimit,
+  assertRolesExist,
+  assertSize,
+  isLastingAdmin,
+  type SpellingsState,
+} from "./conditions.ts";
 import {
   type AccessState,
   DESCRIPTION,
-  getAccess,
   POLICY,
   POLICY_ID,
   ROLES,
@@ -23,7 +31,7 @@ import {
 
 export const POLICY_COMMANDS: CommandDefinitions<
   "policySet" | "policyDelete" | "tokenUpdate" | "sealingKeySet",
-  AccessState
+  AccessState & SpellingsState
 > = {
   policySet: {
     tag: 36,
@@ -43,7 +51,9 @@ export const POLICY_COMMANDS: CommandDefinitions<
           "policy",
           `the policy becomes ${rules.length} rules, and a role has at most ${LIMITS.rulesMax}. Split it`,
         );
-      roles.set(name, { ...old, name, rules, consul: policy });
+      const role = { ...old, name, rules, consul: policy };
+      assertCoversSpellings(role, context.state);
+      roles.set(name, role);
       const renamed = (token: Token): Token => ({
         ...token,
         roles: token.roles.map((one) => (one === old?.name ? name : one)),

@@ -6,7 +6,6 @@ import {
   byResource,
   type ConsulPolicy,
   type ConsulToken,
-  NO_ACCESS_CONTROL,
   POLICY_RESOURCES,
   type PolicyRule,
   type StoredRole,
@@ -16,23 +15,19 @@ import {
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, choice, convert, encode, flag, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";
+import { type AccessRowState, getAccess, ONLY_ROW } from "../core/access-row.ts";
 import { NAME } from "../core/fields.ts";
-import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import type { RemovedNode, RemovedNodes } from "./removed-nodes.ts";
 import type { StoredTokens } from "./tokens.ts";
 
 /** The part of the state that stores the tokens, the roles, and the CA. */
-export interface AccessState {
-  /** The roles and the CA share one row, which the first change of the rules creates. */
-  readonly access: RowMap<typeof ONLY_ROW, Access>;
+export interface AccessState extends AccessRowState {
   readonly tokens: StoredTokens;
   readonly removedNodes: RemovedNodes;
 }
 
 type AccessRow = Omit<Access, "tokens">;
-
-const ONLY_ROW = 0;
 
 export const TOKEN_ID_BYTES = 16;
 export const TOKEN_ID: Codec<string> = text(1, TOKEN_ID_BYTES);
@@ -151,10 +146,6 @@ export const REMOVED_NODE_TABLE: Table<AccessState, RemovedNode> = defineTable<A
   restore: ({ removedNodes }, node) => removedNodes.add(node),
   isPlausible: ({ index }, { position }) => index <= position.index,
 });
-
-export function getAccess({ access }: Pick<AccessState, "access">): Access {
-  return access.get(ONLY_ROW) ?? NO_ACCESS_CONTROL;
-}
 
 export function setAccess({ access, tokens }: AccessState, row: AccessRow): void {
   tokens.rolesChanged(getAccess({ access }).roles, row.roles);

@@ -1,6 +1,7 @@
 import { DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
 import { checkInteger, checkNumber, checkObject } from "@dister/types/internal/arguments";
-import { getAccess, setAccess } from "../access/table.ts";
+import { setAccess } from "../access/table.ts";
+import { getAccess } from "../core/access-row.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 import { handOverToNewMembers, recordBackupPosition } from "./restored-instances.ts";

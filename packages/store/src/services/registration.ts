@@ -1,6 +1,8 @@
+import { findPolicyWithoutSpelling } from "@dister/model/access";
 import { isAbsent, isInDoubt } from "@dister/model/services";
 import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
 import type { InstanceSetCommand, ServiceSettings } from "@dister/types/internal";
+import { getAccess } from "../core/access-row.ts";
 import { conflict, Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { afterEvent } from "./health.ts";
@@ -32,6 +34,15 @@ function assertReplaceable({ state }: Context, { name, instances }: ServiceSpec,
     if ((old.operatorMode !== undefined && !draining) || state.leases.get(old.lease ?? 0)?.isInherited) continue;
     throw conflict("ifLease", `another registration has taken instance ${id} of ${name}`);
   }
+}
+
+function assertPoliciesAgree({ state }: Context, service: string, spelling: string | undefined): void {
+  const policy = findPolicyWithoutSpelling(getAccess(state).roles.values(), { service, spelling });
+  if (policy === undefined) return;
+  throw conflict(
+    "policy",
+    `an instance named "${spelling}" would belong to the service ${service}, for which the policy ${policy} allows more. Register it as ${service}, or give the policy the same rule for both names`,
+  );
 }
 
 /** Checks all services before storing any, so that one rejection rejects the whole command. */
@@ -100,6 +111,7 @@ class Registration {
       if (this.#old !== undefined)
         assertInstanceRevision(given.name, conditional, this.#old.instances.get(conditional.id));
       const { revision: _revision, ...config } = conditional;
+      assertPoliciesAgree(this.#context, given.name, config.consul?.name);
       const replaced = this.#replaced(config.id);
       const old = replaced?.instance ?? this.#old?.instances.get(config.id);
       const position = replaced?.instance.position ?? this.#nextPosition++;

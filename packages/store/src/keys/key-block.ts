@@ -127,12 +127,25 @@ export class KeyBlock {
   }
 
   attributes(position: number): KeyAttributes | undefined {
-    const length = lengthAt(this.#bytes, this.#offsets[position]! + ATTRIBUTES_LENGTH_AT);
+    const length = this.#attributesLength(position);
     const end = this.#offsets[position + 1]!;
     return length === 0 ? undefined : decode(ATTRIBUTES, this.#bytes.subarray(end - length, end));
   }
 
-  record(position: number, key: string = this.key(position)): KvRecord {
+  /** Iterates over some records. Neighbors usually have the same owner and author, which are then decoded only once. */
+  *records(start: number, end: number): Generator<KvRecord> {
+    let attributes: KeyAttributes | undefined;
+    for (let position = start; position < end; position++) {
+      if (position === start || !this.#repeatsAttributes(position)) attributes = this.attributes(position);
+      yield this.record(position, this.key(position), attributes);
+    }
+  }
+
+  record(
+    position: number,
+    key: string = this.key(position),
+    attributes: KeyAttributes | undefined = this.attributes(position),
+  ): KvRecord {
     const bytes = this.#bytes;
     const at = this.#offsets[position]!;
     const valueAt = at + HEAD_BYTES + lengthAt(bytes, at);
@@ -144,7 +157,7 @@ export class KeyBlock {
       modifyIndex: this.modifyIndex(position),
       version: bytes.readUIntBE(at + VERSION_AT, NUMBER_BYTES),
     };
-    return Object.assign(record, this.attributes(position));
+    return Object.assign(record, attributes);
   }
 
   /**
@@ -209,6 +222,21 @@ export class KeyBlock {
     const copy = new KeyBlock(start === 0 ? this.from : this.key(start), bytes, offsets);
     copy.#largeValues = this.#largeValues?.slice(start, end);
     return copy;
+  }
+
+  #attributesLength(position: number): number {
+    return lengthAt(this.#bytes, this.#offsets[position]! + ATTRIBUTES_LENGTH_AT);
+  }
+
+  /** Whether the attributes of a record have the same bytes as those of the record before it. */
+  #repeatsAttributes(position: number): boolean {
+    const length = this.#attributesLength(position);
+    if (length !== this.#attributesLength(position - 1)) return false;
+    const earlierEnd = this.#offsets[position]!;
+    const end = this.#offsets[position + 1]!;
+    for (let back = 1; back <= length; back++)
+      if (this.#bytes[earlierEnd - back] !== this.#bytes[end - back]) return false;
+    return true;
   }
 
   /** Changes the length of a record and moves the following ones. */

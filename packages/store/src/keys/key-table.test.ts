@@ -36,6 +36,10 @@ const changes = fc.array(
       { lease: 7, flags: "18446744073709551615" },
       { message: "m".repeat(1_024) },
       { owner: "o".repeat(128), author: "é".repeat(128) },
+      // These three have equal lengths.
+      { owner: "a" },
+      { owner: "b" },
+      { author: "a" },
     ),
     deletesPrefix: fc.option(name, { freq: 2 }).map((prefix) => (prefix?.length === 2 ? prefix : null)),
   }),

@@ -38,9 +38,7 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
 
   /** Iterates over the records of a range in order. Do not change the table meanwhile. */
   *range(range: KeyRange): Generator<KvRecord> {
-    for (const { block, start, end } of this.#parts(range)) {
-      for (let position = start; position < end; position++) yield block.record(position);
-    }
+    for (const { block, start, end } of this.#parts(range)) yield* block.records(start, end);
   }
 
   keys(range: KeyRange): string[] {

@@ -60,3 +60,9 @@ test("an index has the services of a snapshot, and follows their changes", () =>
   expect(index.get("b").map(({ name }) => name)).toEqual(["s0", "s1998"]);
   expect(index.get("a")).toHaveLength(COUNT - 3);
 });
+
+test("an instance stays under a key that its change keeps", () => {
+  const { index, change } = restored();
+  change("s0", serviceAt("s0", "a", 2));
+  expect(index.ids("a", "s0")).toEqual(["i"]);
+});

@@ -1,5 +1,5 @@
 import type { Service, ServiceInstance, StateReader } from "@dister/types";
-import type { InstanceName } from "@dister/types/internal";
+import type { InstanceChange, InstanceName } from "@dister/types/internal";
 
 /** With more results, filtering the sorted list of all services is faster than sorting. */
 const SORTED_MAX = 1_000;
@@ -23,10 +23,7 @@ export class ServiceIndex {
       state.onReset(() => this.#load()),
       state.onChange((event) => {
         if (event.type !== "service") return;
-        for (const { instance, previous } of event.instances) {
-          if (previous !== null) this.#delete(event.name, previous);
-          if (instance !== null) this.#add(event.name, instance);
-        }
+        for (const change of event.instances) this.#update(event.name, change);
       }),
     ];
   }
@@ -68,23 +65,27 @@ export class ServiceIndex {
   #load(): void {
     this.#ids.clear();
     for (const { name, instances } of this.#state.services()) {
-      for (const instance of instances) this.#add(name, instance);
+      for (const instance of instances) this.#update(name, { id: instance.id, instance, previous: null });
     }
   }
 
-  #add(service: string, instance: ServiceInstance): void {
-    for (const key of this.#keys(service, instance)) {
-      const byService = this.#ids.get(key) ?? new Map<string, Set<string>>();
-      this.#ids.set(key, byService.set(service, (byService.get(service) ?? new Set<string>()).add(instance.id)));
-    }
+  /** Most changes of an instance keep its keys, and so leave the index alone. */
+  #update(service: string, { id, instance, previous }: InstanceChange): void {
+    const before = previous === null ? [] : this.#keys(service, previous);
+    const after = instance === null ? [] : this.#keys(service, instance);
+    for (const key of before) if (!after.includes(key)) this.#delete(key, { service, id });
+    for (const key of after) if (!before.includes(key)) this.#add(key, { service, id });
   }
 
-  #delete(service: string, instance: ServiceInstance): void {
-    for (const key of this.#keys(service, instance)) {
-      const byService = this.#ids.get(key);
-      const ids = byService?.get(service);
-      if (ids?.delete(instance.id) && ids.size === 0) byService!.delete(service);
-      if (byService?.size === 0) this.#ids.delete(key);
-    }
+  #add(key: string, { service, id }: InstanceName): void {
+    const byService = this.#ids.get(key) ?? new Map<string, Set<string>>();
+    this.#ids.set(key, byService.set(service, (byService.get(service) ?? new Set<string>()).add(id)));
+  }
+
+  #delete(key: string, { service, id }: InstanceName): void {
+    const byService = this.#ids.get(key);
+    const ids = byService?.get(service);
+    if (ids?.delete(id) && ids.size === 0) byService!.delete(service);
+    if (byService?.size === 0) this.#ids.delete(key);
   }
 }

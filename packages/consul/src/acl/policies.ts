@@ -29,7 +29,10 @@ export function allPolicies({ roles }: Access): StoredRole[] {
 }
 
 export function policyWithId(access: Access, id: string): StoredRole | undefined {
-  return allPolicies(access).find((role) => policyIdOf(role) === id.toLowerCase());
+  const wanted = id.toLowerCase();
+  const roles = allPolicies(access);
+  // The stored ids come first, because the id of a plain role takes a hash.
+  return roles.find(({ consul }) => consul?.id === wanted) ?? roles.find((role) => policyIdOf(role) === wanted);
 }
 
 export function policyWithName({ roles }: Access, name: string): StoredRole | undefined {

@@ -1,4 +1,4 @@
-import { escapedId, nodeNameOf } from "@dister/model/consul-catalog";
+import { escapedId, nodeNameOf, unescapedId } from "@dister/model/consul-catalog";
 import { type InstanceConfig, SERVICE_NAME } from "@dister/types/internal";
 import { ConsulError } from "./errors.ts";
 
@@ -16,10 +16,6 @@ export function foldedName(name: string): string {
 export function serviceNameOf({ service, instance }: { service: { name: string }; instance: InstanceConfig }): string {
   const name = instance.consul?.name;
   return name !== undefined && foldedName(name) === foldedName(service.name) ? name : service.name;
-}
-
-export function unescapedId(id: string): string {
-  return id.replaceAll(/%(?:20|25|40)/g, decodeURIComponent);
 }
 
 /**

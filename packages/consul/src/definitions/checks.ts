@@ -1,7 +1,8 @@
+import { unescapedId } from "@dister/model/consul-catalog";
 import { passesOwnChecks, reportedNote } from "@dister/model/services";
 import type { Service, ServiceInstance } from "@dister/types";
 import type { InstanceConfig, InstanceSpec } from "@dister/types/internal";
-import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
+import { defaultCheckId, serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import { viewDefinition } from "./definition-view.ts";
 
 /** The statuses of a check, from best to worst. */

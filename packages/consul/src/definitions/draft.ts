@@ -1,11 +1,17 @@
-import { type CatalogNode, escapedId, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model/consul-catalog";
+import {
+  type CatalogNode,
+  escapedId,
+  NODE_CHECKS_SERVICE,
+  nodeInstanceId,
+  unescapedId,
+} from "@dister/model/consul-catalog";
 import { definitionOf, redactInstance } from "@dister/model/services";
 import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
 import type { ConsulFields, DefinedCheck, FixedCheck, MachineSetCommand } from "@dister/types/internal";
 import { ConsulNodeSchema, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
-import { foldedName, instanceIdOf, unescapedId } from "../base/ids.ts";
+import { foldedName, instanceIdOf } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { checkIdsOf, type Entry } from "./checks.ts";

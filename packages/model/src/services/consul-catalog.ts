@@ -31,12 +31,13 @@ export interface CatalogNode {
 
 /** Escapes an id from Consul. Consul's ids may contain spaces, and dister's may not. */
 export function escapedId(id: string): string {
-  return id.replaceAll(/[ %@]/g, encodeURIComponent);
+  // A replacement by a function is slow even without a match, and lists call this several times for each instance.
+  return /[ %@]/.test(id) ? id.replaceAll(/[ %@]/g, encodeURIComponent) : id;
 }
 
 /** The inverse of {@link escapedId}. */
 export function unescapedId(id: string): string {
-  return id.replaceAll(/%(?:20|25|40)/g, decodeURIComponent);
+  return id.includes("%") ? id.replaceAll(/%(?:20|25|40)/g, decodeURIComponent) : id;
 }
 
 /** Returns the id of the instance of {@link NODE_CHECKS_SERVICE} that holds the Consul checks of the node with this name. */

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 import { FakeApi } from "./fake-api.ts";
@@ -237,6 +237,31 @@ describe("kv import", () => {
     expect(transactions().map(({ then }) => then.length)).toEqual([1_000, 1]);
     expect(api.requests[0]!.url).toBe("/api/v1/keys?prefix=k");
     expect(io.out).toContain("1001 added, 0 changed, 0 removed, 0 unchanged; not atomic: 2 transactions\n");
+  });
+
+  test.each([
+    ["lines", '\n{"key":"a","value":"é"}\n{"key":"b","value":""}\n'],
+    ["a list", '\n[\n{"key":"a","flags":0,"value":"w6k="},\n{"key":"b","flags":0,"value":""}\n]'],
+  ])("reads %s from chunks of any size", async (_name, text) => {
+    const bytes = Buffer.from(text);
+    for (const size of [1, 7, 50]) {
+      const starts = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) => at * size);
+      io.stdin = Readable.from(starts.map((start) => bytes.subarray(start, start + size)));
+      expect(await dister("kv", "import")).toBe(0);
+      expect(transactions().at(-1)!.then).toEqual([
+        { op: "put", key: "a", value: "é" },
+        { op: "put", key: "b", value: "" },
+      ]);
+    }
+  });
+
+  test("prints each change of a large import once, in few writes", async () => {
+    const keys = Array.from({ length: 200 }, (_, at) => String(at).padStart(1_000, "k"));
+    io.stdin = input(keys.map((key) => JSON.stringify({ key, value: "" })).join("\n"));
+    const write = vi.spyOn(io.stdout, "write");
+    expect(await dister("kv", "import", "--dry-run")).toBe(0);
+    expect(io.out.match(/^added .*/gm)).toEqual(keys.map((key) => `added ${key}`));
+    expect(write.mock.calls.length).toBeLessThan(10);
   });
 
   test("splits lines only at newlines", async () => {

@@ -154,16 +154,17 @@ function start(command: readonly string[], env: Readonly<Record<string, string>>
   return child;
 }
 
-it("reading a key from a secured node loads neither zod nor the fetch of Node.js", async () => {
+it("reading a key from a secured node loads neither zod, nor the fetch of Node.js, nor a format of numbers", async () => {
   const { env, config } = await stoppedNode();
   start([join(prefix, "bin/disterd"), "--cfg", config], env);
   await eventually(() => run(DISTER, ["kv", "put", "color", "blue"], work, env));
-  const report = `process.on("exit", () => console.log([...Object.keys(globalThis), ...process.moduleLoadList].join()));`;
+  const report = `process.on("exit", () => console.log([...Object.keys(globalThis), ...process.moduleLoadList].join()));
+    Intl.NumberFormat = class extends Intl.NumberFormat { used = (globalThis.numberFormat = true); };`;
   writeFileSync(join(work, "report.cjs"), report);
   const loadedBy = (...args: string[]) => run(process.execPath, ["--require=./report.cjs", DISTER, ...args], work, env);
   const printed = await loadedBy("kv", "get", "color");
   expect(printed).toMatch(/^blue\n/);
-  expect(printed.match(/zod|undici/g)).toBeNull();
+  expect(printed.match(/zod|undici|numberFormat/g)).toBeNull();
   // The report does show zod where a command needs it.
   expect(await loadedBy("snapshot", "save", "backup.dister")).toContain("zod");
 });

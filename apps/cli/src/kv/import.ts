@@ -57,6 +57,8 @@ interface Batch {
 const BATCH_BYTES = LIMITS.httpBodyBytesMax - LIMITS.txnOperationsMax * (LIMITS.keyBytesMax + 100);
 /** The maximum size of a single change, which leaves room for the rest of the request. */
 const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
+/** The changes are printed in pieces of about this length, because each write is a system call. */
+const PRINTED_CHARS = 65_536;
 
 /**
  * Shows how the cluster differs from a directory or an export, and writes that difference. Repeating an import is safe.
@@ -67,7 +69,7 @@ export async function importKeys(client: Client, options: ImportOptions, session
   const { io, json } = session;
   const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
   const batches = batchesOf({ changes, unchanged }, options);
-  if (!json) for (const change of changes) io.stdout.write(changeText(change, options, io));
+  if (!json) printChanges(changes, options, io);
 
   const keys = (type: Change["type"]) => changes.filter((change) => change.type === type).map(({ key }) => key);
   const added = keys("added");
@@ -165,6 +167,16 @@ function commonPrefix(prefix: string, key: string): string {
   let common = prefix;
   while (!key.startsWith(common) || !common.isWellFormed()) common = common.slice(0, -1);
   return common;
+}
+
+function printChanges(changes: readonly Change[], flag: ShowFlag, io: Io): void {
+  let text = "";
+  for (const change of changes) {
+    text += changeText(change, flag, io);
+    if (text.length < PRINTED_CHARS && change !== changes.at(-1)) continue;
+    io.stdout.write(text);
+    text = "";
+  }
 }
 
 function changeText({ type, key, before, after }: Change, { showValues }: ShowFlag, { stdout, env }: Io): string {

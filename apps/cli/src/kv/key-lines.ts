@@ -23,17 +23,21 @@ type ConsulEntry = { readonly flags?: { readonly digits?: string } | null } | nu
  */
 export async function* readLines(path: string, stdin: Io["stdin"]): AsyncGenerator<ImportedKey> {
   const file = fileName(path);
-  const lines = textLines(inputAt(path, stdin), file);
+  const batches = textLines(inputAt(path, stdin), file);
   let line = 0;
   let isFirst = true;
-  for await (const text of lines) {
-    line++;
-    if (isFirst && text.trimStart().startsWith("["))
-      return yield* consulKeys([text, ...(await Array.fromAsync(lines))].join("\n"), file, line);
-    const content = parseJsonFile(text, file, { firstLine: line, mayBeEmpty: true });
-    if (content === undefined) continue;
-    isFirst = false;
-    yield { ...keyOf(content, `line ${line}`), line };
+  for await (const texts of batches) {
+    for (const [at, text] of texts.entries()) {
+      line++;
+      if (isFirst && text.trimStart().startsWith("[")) {
+        const rest = [texts.slice(at), ...(await Array.fromAsync(batches))];
+        return yield* consulKeys(rest.flat().join("\n"), file, line);
+      }
+      const content = parseJsonFile(text, file, { firstLine: line, mayBeEmpty: true });
+      if (content === undefined) continue;
+      isFirst = false;
+      yield { ...keyOf(content, `line ${line}`), line };
+    }
   }
 }
 
@@ -81,12 +85,13 @@ function invalid(field: string, got: string): DisterError {
 }
 
 /** Decodes a line at a time, because an export can be longer than a string. */
-async function* textLines(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<string> {
-  for await (const bytes of linesOf(input)) yield* decodeText(bytes, file).replace(/\n$/, "").split("\n");
+async function* textLines(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<string[]> {
+  for await (const lines of linesOf(input))
+    yield lines.flatMap((bytes) => decodeText(bytes, file).replace(/\n$/, "").split("\n"));
 }
 
-/** Splits at newlines only: other line separators are valid within JSON. */
-async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+/** Yields the lines that end in each chunk. It splits at newlines only: other line separators are valid within JSON. */
+async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array[]> {
   let parts: Uint8Array[] = [];
   let bytes = 0;
   const add = (part: Uint8Array): void => {
@@ -95,15 +100,17 @@ async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
     if (bytes > LINE_BYTES_MAX) throw invalid("line", `more than ${LINE_BYTES_MAX} bytes`);
   };
   for await (const chunk of input) {
+    const lines: Uint8Array[] = [];
     let start = 0;
     for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
       add(chunk.subarray(start, end));
-      yield Buffer.concat(parts);
+      lines.push(Buffer.concat(parts));
       parts = [];
       bytes = 0;
       start = end + 1;
     }
     add(chunk.subarray(start));
+    yield lines;
   }
-  yield Buffer.concat(parts);
+  yield [Buffer.concat(parts)];
 }

@@ -43,14 +43,14 @@ export function printable(text: string): string {
 
 /** Cuts a text after `count` characters, and marks the cut with an ellipsis. It never splits a surrogate pair. */
 export function shortened(text: string, count: number): string {
-  const units = text.slice(0, 2 * count);
-  const start = Array.from(units).slice(0, count).join("");
-  return start === text ? text : `${start}…`;
+  let end = 0;
+  for (let left = count; left > 0 && end < text.length; left--) end += text.codePointAt(end)! > 0xffff ? 2 : 1;
+  return end === text.length ? text : `${text.slice(0, end)}…`;
 }
 
 /** Length in code points. */
 export function displayLength(text: string): number {
-  return Array.from(text).length;
+  return text.length - (text.match(/[\u{10000}-\u{10ffff}]/gu)?.length ?? 0);
 }
 
 type Cell = string | number | null | undefined;

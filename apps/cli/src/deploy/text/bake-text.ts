@@ -29,7 +29,6 @@ const EFFECTS: Readonly<Record<BakePolicy["mode"], string>> = {
 };
 
 const COMPATIBLE = 'If the old code can run beside its changes, write "bake: rollback" into dister.yaml';
-const LENGTH = `at least ${durationText(BAKE.minMs)} and ${numberText(BAKE.requests)} requests, and at most ${durationText(BAKE.maxMs)}`;
 
 /** Says which bake follows a change. */
 export function policyText({ bake, stages }: Plan): string {
@@ -101,9 +100,10 @@ export function bakeText(application: Application, retry?: Retry): string | unde
   const effect = bake.isFormerBroken
     ? `The version before it no longer works, so ${EFFECTS.warn}`
     : `Until its end, ${EFFECTS[mode]}`;
+  const length = `at least ${durationText(BAKE.minMs)} and ${numberText(BAKE.requests)} requests, and at most ${durationText(BAKE.maxMs)}`;
   const state = [
     bakeLine(application),
-    `The bake lasts for ${LENGTH}. ${effect}.`,
+    `The bake lasts for ${length}. ${effect}.`,
     ...(traffic ? anomalyLines(traffic) : []),
     ...(bake.alerts.length > 0 ? alertLines(application, bake.alerts) : [ending]),
   ];

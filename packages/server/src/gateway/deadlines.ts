@@ -6,12 +6,16 @@ interface Open {
   readonly reject: (error: DisterError) => void;
 }
 
-/** Limits the time of many operations with one timer, because most of them end long before their deadlines. */
+/**
+ * Limits the time of many operations with one timer, because most of them end long before their deadlines. Until `stop`, the timer
+ * also outlasts the last operation, so that a single caller does not set a new one for each request.
+ */
 export class Deadlines {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #open = new Set<Open>();
   #timer: Timer | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
+  #isStopped = false;
 
   constructor(clock: Pick<Clock, "nowMs" | "setTimer">) {
     this.#clock = clock;
@@ -40,9 +44,19 @@ export class Deadlines {
     });
   }
 
+  /** From now on, there is a timer only while an operation is open. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#dropUnusedTimer();
+  }
+
   #settle(open: Open): void {
     this.#open.delete(open);
-    if (this.#open.size === 0) this.#schedule(Number.POSITIVE_INFINITY);
+    this.#dropUnusedTimer();
+  }
+
+  #dropUnusedTimer(): void {
+    if (this.#isStopped && this.#open.size === 0) this.#schedule(Number.POSITIVE_INFINITY);
   }
 
   #schedule(dueMs: number): void {

@@ -437,6 +437,7 @@ describe("a read barrier", () => {
     bench.readBarrier = barrier;
     expect(await bench.run(bench.gateway.readBarrier())).toMatchObject({ code });
     expect(bench.clock.nowMs()).toBeGreaterThanOrEqual(HOLD_MS);
+    bench.gateway.stop();
     expect(bench.clock.pending).toBe(0);
   });
 

@@ -203,6 +203,11 @@ export class Gateway {
     }
   }
 
+  /** Lets no timer outlast the open requests. */
+  stop(): void {
+    this.#deadlines.stop();
+  }
+
   #enqueue(write: OpenWrite): void {
     if (this.#queue.push(write) === 1) this.#defer(() => this.#flush());
   }

@@ -527,6 +527,7 @@ export class MemberNode {
     const services = this.#member.current;
     for (const task of services?.tasks ?? []) task.stop();
     await services?.raft.stop();
+    services?.gateway.stop();
     this.#events.stop();
     this.#slowness.stop();
   }

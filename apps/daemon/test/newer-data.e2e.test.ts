@@ -36,7 +36,7 @@ async function appendMembership(directory: string, membership: object): Promise<
   await log.close();
 }
 
-/** Each gives one part of a data directory the next version, with valid checksums. See docs/formats/versions.md. */
+/** Each gives one part of a data directory the next version, with valid checksums. See packages/store/docs/versions.md. */
 const NEWER_DIRECTORIES: Record<string, (directory: string) => void | Promise<void>> = {
   "format of the identity": (directory) => writeFileSync(join(directory, "identity.json"), '{"format":4}'),
   "format of a log file": (directory) =>

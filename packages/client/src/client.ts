@@ -170,7 +170,7 @@ export interface Client extends Namespace, AsyncDisposable {
   /** Returns the state of the node and its view of the cluster, for display and metrics. */
   status(options?: CallOptions): Promise<NodeStatus>;
   /**
-   * Returns the complete state at one log id as the bytes of a backup file (docs/formats/backup.md), with backpressure.
+   * Returns the complete state at one log id as the bytes of a backup file (packages/store/docs/backup.md), with backpressure.
    * An interrupted transfer rejects. To verify the file, compare its last 32 bytes with the SHA-256 of the rest.
    */
   snapshot(options?: SnapshotOptions): Promise<SnapshotDownload>;

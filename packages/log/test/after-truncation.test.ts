@@ -72,7 +72,7 @@ describe("a new file after a truncation record", () => {
         else damaged.zero(at, length, base);
         for (const start of ["first", "second"]) {
           const problem = await problemOf(damaged, intact);
-          // Zeros at the end of the last file look like a torn batch (docs/formats/log-file.md, "Recovery").
+          // Zeros at the end of the last file look like a torn batch (packages/log/docs/log-file.md, "Recovery").
           if (problem?.endsWith("without a mark") && length === SECTOR_BYTES && base === bases.at(-1)) return;
           if (problem !== undefined) problems.push(`file ${base}, ${length} at ${at}, ${start} start: ${problem}`);
         }

@@ -90,7 +90,7 @@ export function recordsIn(bytes: Uint8Array): RecordHeader[] {
 
 /**
  * Checks whether zeros at the end of the last file, or a sector of zeros in its last batch, make damage look like a torn batch
- * (docs/formats/log-file.md, "Recovery").
+ * (packages/log/docs/log-file.md, "Recovery").
  * @returns the reason; undefined if the damage must be detected.
  */
 export function looksLikeTornBatch(

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
-const table = readFileSync(new URL("../../../docs/internals/log-recovery.md", import.meta.url), "utf8");
+const table = readFileSync(new URL("../docs/log-recovery.md", import.meta.url), "utf8");
 
 test("every test that the table of recovery names is there", () => {
   const named = [...table.matchAll(/`([a-z-]+\.test\.ts)`: "([^"]+)"/g)];

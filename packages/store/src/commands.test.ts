@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { txn } from "../test/history.ts";
 import { decodeCommand, encodeCommand } from "./commands.ts";
 
-// 1,790,000,000,000 ms = 0x01a0c4506c00. Written by hand according to docs/formats/command.md.
+// 1,790,000,000,000 ms = 0x01a0c4506c00. Written by hand according to packages/store/docs/command.md.
 const TIME_MS = 1_790_000_000_000;
 /** Log time of one day, and the wall clock. */
 const TIME = "000005265c00 01a0c4506c00";

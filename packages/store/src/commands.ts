@@ -89,7 +89,7 @@ const GIVEN_FIELDS = ["command", "requestId", "timeMs", "wallMs", "authorization
  * Encodes a command as the payload of a log entry. Rejects everything that {@link decodeCommand} would reject, because
  * an undecodable entry in the log would stop all nodes. It also rejects a field that the command does not have.
  * @throws DisterError `DISTER_ERR_INVALID` with the field, `DISTER_ERR_TOO_LARGE` above `LIMITS.entryPayloadBytesMax`.
- * @see docs/formats/command.md
+ * @see packages/store/docs/command.md
  * @example
  * ```js
  * const payload = encodeCommand({ requestId: "order-17", command: { type: "kvAdd", key: "sold", by: 1 } });

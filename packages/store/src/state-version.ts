@@ -5,7 +5,7 @@ import { invalidArgument } from "@dister/types/internal/arguments";
 /**
  * The newest state version that this release supports. Increase it once per release in which a command, a table, or a rule of
  * `apply` changes. The version that a cluster currently uses is `Membership.stateVersion`.
- * @see docs/formats/versions.md
+ * @see packages/store/docs/versions.md
  */
 export const STATE_VERSION = 6;
 

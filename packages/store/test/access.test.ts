@@ -40,7 +40,7 @@ test.each<[string, Command, Authorization?]>([
     { token: "i", rulesIndex: 5 },
   ],
   ["07 00 000005265c00 01a0c4506c00 02 7231  14  01 6e  01 01 6b", { type: "ownerRemove", owner: "n", keys: ["k"] }],
-])("the vector %s of docs/formats/command.md is its command", (hex, command, authorization?: Authorization) => {
+])("the vector %s of packages/store/docs/command.md is its command", (hex, command, authorization?: Authorization) => {
   const bytes = Buffer.from(hex.replaceAll(" ", ""), "hex");
   const stamped = { requestId: "r1", timeMs: 86_400_000, wallMs: 1_790_000_000_000, authorization, command };
   expect([encodeCommand(stamped), decodeCommand(bytes)]).toEqual([bytes, stamped]);

@@ -146,7 +146,7 @@ describe("the secrets of checks in a backup", () => {
   });
 });
 
-test("encrypted secrets match the vector of docs/formats/backup.md", async () => {
+test("encrypted secrets match the vector of packages/store/docs/backup.md", async () => {
   const definition = '{"id":"a","weight":1,"checks":[{"type":"redis","pass":"hunter2"}]}';
   const encrypt = await secretsEncryption("s3cret", Buffer.from(SALT, "hex"));
   expect(encrypt(definition, "db")).toBe(

@@ -227,7 +227,7 @@ describe("invalid backups", () => {
   });
 });
 
-test("the head and the end of a backup match the bytes in docs/formats/backup.md", async () => {
+test("the head and the end of a backup match the bytes in packages/store/docs/backup.md", async () => {
   const chunk = Buffer.from("chunk");
   const source = {
     position: { index: 1, term: 1 },

@@ -6,7 +6,7 @@ import { stateHash } from "../src/index.ts";
 import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-// Written by hand according to docs/formats/snapshot.md, which has the same bytes: one key, one request, no service.
+// Written by hand according to packages/store/docs/snapshot.md, which has the same bytes: one key, one request, no service.
 const GOLDEN = [
   "00000071 00000000 5549c41e",
   "01 00000025  07  01 01  954e 00 8094ebdc03  14 7b2276223a312c226d656d62657273223a5b5d7d  02 02 01 04 01",

@@ -14,7 +14,7 @@ const withSlashes = (path: string): string => path.replaceAll(sep, "/");
 
 /** The Markdown files that become pages, from the root of the repository. */
 export const WRITTEN_PAGES = globSync(
-  ["*.md", "docs/**/*.md", "examples/*.md", "{apps,examples,packages,tools}/*/*.md"],
+  ["*.md", "docs/**/*.md", "examples/*.md", "{apps,examples,packages,tools}/*/*.md", "{packages,tools}/*/docs/*.md"],
   { cwd: ROOT },
 ).map(withSlashes);
 

@@ -1,4 +1,4 @@
-// The instance that holds a lock judges the version that is baking for all instances. See docs/deploys/judging.md.
+// The instance that holds a lock judges the version that is baking for all instances. See packages/deploy/docs/judging.md.
 
 import type { KvRecord, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";

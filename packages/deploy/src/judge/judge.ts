@@ -1,5 +1,5 @@
 // The judge: the baseline raises an anomaly, and a fresh comparison with the old version decides. It is a pure function, and the same
-// during a rollout and a bake. docs/deploys/judging.md explains its rules.
+// during a rollout and a bake. packages/deploy/docs/judging.md explains its rules.
 
 import {
   ALL_ROUTES,

@@ -1,4 +1,4 @@
-// The records of a bake: its policy in the head, its progress, and its verdict. See docs/deploys/judging.md.
+// The records of a bake: its policy in the head, its progress, and its verdict. See packages/deploy/docs/judging.md.
 // A machine's token can write the last two, so nothing in them can name a version, or change the policy.
 
 import { integer, list, object, oneOf, optional, parse, text, time } from "@dister/model/shape";

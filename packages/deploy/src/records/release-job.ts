@@ -1,5 +1,5 @@
 // The record of a release command, such as a migration. Whoever deploys creates it, and the machine that claims it reports in it.
-// See docs/deploys/rollout-protocol.md.
+// See packages/deploy/docs/rollout-protocol.md.
 
 import { integer, list, object, oneOf, optional, parse, text, when } from "@dister/model/shape";
 import { OUTPUT_LIMITS } from "@dister/supervisor/internal/reports";

@@ -1,4 +1,4 @@
-// A version of an application, and the head, which says which version is current. See docs/deploys/rollout-protocol.md.
+// A version of an application, and the head, which says which version is current. See packages/deploy/docs/rollout-protocol.md.
 
 import { releaseProblem } from "@dister/model/deploys";
 import {

@@ -1,4 +1,4 @@
-// A bake as a pure function: from its record and one look at the counts to its next record. See docs/deploys/judging.md.
+// A bake as a pure function: from its record and one look at the counts to its next record. See packages/deploy/docs/judging.md.
 
 import { ALL_ROUTES } from "@dister/supervisor/internal/reports";
 import { type AnalysisState, anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";

@@ -1,4 +1,4 @@
-// The bake belongs to the release: a change that keeps the release continues it. See docs/deploys/judging.md.
+// The bake belongs to the release: a change that keeps the release continues it. See packages/deploy/docs/judging.md.
 
 import { NO_ANALYSIS } from "../judge/analysis.ts";
 import type { DeployState } from "../records/application.ts";

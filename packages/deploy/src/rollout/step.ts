@@ -1,4 +1,4 @@
-// A rollout as a pure function: from its state and one look at the instances to its next state. See docs/deploys/rollout-protocol.md.
+// A rollout as a pure function: from its state and one look at the instances to its next state. See packages/deploy/docs/rollout-protocol.md.
 
 import { WEB } from "@dister/model/deploys";
 import { countText, durationText } from "@dister/model/text";

@@ -37,7 +37,7 @@ export interface Tail {
 }
 
 /**
- * Classifies what follows the last valid record of a file: the end of the log, a torn batch, or damage (docs/formats/log-file.md,
+ * Classifies what follows the last valid record of a file: the end of the log, a torn batch, or damage (packages/log/docs/log-file.md,
  * "Recovery").
  *
  * A batch is written only after the previous one is durable. So a crash can tear only the last batch: its lost sectors read as

@@ -1,5 +1,5 @@
 // The seal records where a log ended when it was closed. Without it, missing bytes at the end look like a batch that a crash
-// interrupted. It is an empty file with the values in its name, so it is never torn (docs/formats/log-file.md, "The seal").
+// interrupted. It is an empty file with the values in its name, so it is never torn (packages/log/docs/log-file.md, "The seal").
 //
 // A seal is true only until the next write. Its name ends in `.dlog.new`, like that of every file that a start removes.
 import { join } from "node:path";

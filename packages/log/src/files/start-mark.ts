@@ -1,5 +1,5 @@
 // The start mark records where a log begins. Without it, a deleted first file looks like a compaction. Like the seal, it is an
-// empty file with the value in its name (docs/formats/log-file.md, "The start mark").
+// empty file with the value in its name (packages/log/docs/log-file.md, "The start mark").
 //
 // Its name ends in `.dlog.new`. Release 0.6.0, which compacts without moving the mark, therefore removes it when it opens the log.
 import { join } from "node:path";

@@ -5,7 +5,7 @@ import { ITEM_BYTES, viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 
 /*
- * Payload of the first record of a file, 80 bytes and the group, big-endian (docs/formats/log-file.md):
+ * Payload of the first record of a file, 80 bytes and the group, big-endian (packages/log/docs/log-file.md):
  *
  *  byte 0        2            4                   8
  *   +------------+------------+-------------------+------------------------------------+

@@ -4,7 +4,7 @@ import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 
 /*
- * Payload of a hard state record, 32 bytes, big-endian (docs/formats/hard-state.md):
+ * Payload of a hard state record, 32 bytes, big-endian (packages/log/docs/hard-state.md):
  *
  *  byte 0            8             16                         24         25                32
  *   +----------------+--------------+--------------------------+----------+----------------+

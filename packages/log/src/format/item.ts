@@ -1,7 +1,7 @@
 import { invariant } from "@dister/types/internal";
 
 /*
- * One index item, 80 bits, most significant bit first (docs/formats/log-file.md):
+ * One index item, 80 bits, most significant bit first (packages/log/docs/log-file.md):
  *
  *  bit 0             14                                          57                    80
  *   +----------------+-------------------------------------------+---------------------+

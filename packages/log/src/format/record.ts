@@ -3,7 +3,7 @@ import { ENTRY_KIND, type EntryKind } from "@dister/types";
 import { invariant } from "@dister/types/internal";
 
 /*
- * Header of one record, 64 bytes, big-endian (docs/formats/log-file.md):
+ * Header of one record, 64 bytes, big-endian (packages/log/docs/log-file.md):
  *
  *  byte 0               4       5       6               8
  *   +-------------------+-------+-------+---------------+-------------------------------+

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { decodeStateSlot, encodeStateSlot, type StateSlot } from "./state-slot.ts";
 
-/** Written by hand according to docs/formats/hard-state.md. */
+/** Written by hand according to packages/log/docs/hard-state.md. */
 const GOLDEN: readonly (readonly [string, StateSlot])[] = [
   [
     "444c5301 00000000 0000000000000007 0123456789abcdef 0000000000000040 0000000000000005" +

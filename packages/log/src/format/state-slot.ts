@@ -6,7 +6,7 @@ import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 
 /*
- * One slot of the file `state`, 100 bytes, big-endian (docs/formats/hard-state.md):
+ * One slot of the file `state`, 100 bytes, big-endian (packages/log/docs/hard-state.md):
  *
  *  byte 0               4               8                                16
  *   +-------------------+---------------+--------------------------------+

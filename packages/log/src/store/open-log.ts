@@ -51,7 +51,7 @@ const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove"
  *   `DISTER_ERR_LOG_CORRUPT` with file, offset, and reason for damage, and with `canRepair` only if its extent is unknown: nothing is changed then;
  *   `DISTER_ERR_IDENTITY` for the log of another node; `DISTER_ERR_INVALID` for an invalid option;
  *   `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
- * @see docs/formats/log-file.md
+ * @see packages/log/docs/log-file.md
  * @example
  * ```js
  * await using log = await openLog({ directory: "orders-log" });

@@ -1,5 +1,5 @@
 // The keys in which `@dister/deploy` stores its records, and the little of their content that a server reads.
-// docs/deploys/rollout-protocol.md describes the records.
+// packages/deploy/docs/rollout-protocol.md describes the records.
 
 import type { LeaseId } from "@dister/types";
 import { RESERVED_PREFIX } from "../keys/reserved-prefix.ts";

@@ -15,7 +15,7 @@ import { assertStateVersion } from "../state-version.ts";
 
 //  byte 0                 8             12            16
 // +----------------------+-------------+-------------+-----------------+-----------+
-// | "DISTERBK"           | FORMAT      | LENGTH      | JSON in UTF-8   | CRC-32    |   docs/formats/backup.md
+// | "DISTERBK"           | FORMAT      | LENGTH      | JSON in UTF-8   | CRC-32    |   packages/store/docs/backup.md
 // +----------------------+-------------+-------------+-----------------+-----------+
 const MAGIC = Buffer.from(BACKUP.magic, "latin1");
 const CRC_BYTES = 4;

@@ -34,7 +34,7 @@ export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<In
 
 /**
  * Returns a function that encrypts the secrets of each instance of one backup. Call it for the instances in order; see
- * docs/formats/backup.md, "Secrets".
+ * packages/store/docs/backup.md, "Secrets".
  * @param salt - 16 random bytes, unique to this backup.
  */
 export async function secretsEncryption(secret: string, salt: Uint8Array): Promise<RewriteDefinition> {

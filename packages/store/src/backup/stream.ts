@@ -18,7 +18,7 @@ export type BackupFacts = Omit<BackupHead, "index" | "term" | "membership" | "se
  * snapshot at the end or when the reader stops; the caller must close it if the stream is never started.
  * @param secret - encrypts the secrets of checks if `facts.secrets` is `encrypted`.
  * @throws DisterError the errors of the snapshot; the output is then not a valid backup.
- * @see docs/formats/backup.md
+ * @see packages/store/docs/backup.md
  */
 export async function* backupStream(
   source: SnapshotSource,

@@ -34,7 +34,7 @@ export class InvalidValue extends BytesError {
 const VARINT_BYTES_MAX = 8;
 const FIRST_CAPACITY = 256;
 
-/** Writes the primitives of all formats, see docs/formats/command.md, "Primitives". The codecs check the values. */
+/** Writes the primitives of all formats, see packages/store/docs/command.md, "Primitives". The codecs check the values. */
 export class ByteWriter {
   #bytes: Buffer = Buffer.allocUnsafe(FIRST_CAPACITY);
   #length = 0;

@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, InvalidValue } from "./bytes.ts";
 /**
  * Writes and reads the values of one type. Both directions apply the same limits: what is written can be read, and each
  * value has exactly one encoding.
- * @see docs/formats/command.md, "Primitives"
+ * @see packages/store/docs/command.md, "Primitives"
  */
 export interface Codec<T> {
   /** A description of the encoding and its limits. A test compares it to detect any change of a format. */

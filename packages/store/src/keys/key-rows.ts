@@ -3,7 +3,7 @@ import { BytesError } from "../codec/bytes.ts";
 import { bytesIn, type ReadRows, type RowChange } from "../core/table.ts";
 import { KeyBlock } from "./key-block.ts";
 
-// The database stores keys as whole blocks, and their large values in a second table. See docs/formats/database.md.
+// The database stores keys as whole blocks, and their large values in a second table. See packages/store/docs/database.md.
 export const BLOCK_TABLE = "key_block";
 export const LARGE_VALUE_TABLE = "large_value";
 

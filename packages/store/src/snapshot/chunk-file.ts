@@ -7,7 +7,7 @@ import { FILE_MODE, guarded, removeFile } from "../sqlite/database-file.ts";
 import { type ChunkList, SNAPSHOT_META, type SnapshotMeta } from "./chunk-list.ts";
 import { bodyOfChunk, CHUNK_HEAD_BYTES, snapshotError } from "./chunks.ts";
 
-// Blocks of equal size, docs/formats/snapshot.md: the head, then one chunk each; only the last can be shorter.
+// Blocks of equal size, packages/store/docs/snapshot.md: the head, then one chunk each; only the last can be shorter.
 //
 //  byte 0        4              8              12
 // +-------------+--------------+--------------+------------------------------+----------------------

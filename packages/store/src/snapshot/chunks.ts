@@ -5,7 +5,7 @@ import { asBuffer } from "@dister/types/internal/platform";
 
 //  byte 0              4              8              12
 // +--------------+--------------+--------------+----------------------------+
-// | LENGTH (body)|   SEQUENCE   |    CRC-32    | body: a chunk of the stream |   docs/formats/snapshot.md
+// | LENGTH (body)|   SEQUENCE   |    CRC-32    | body: a chunk of the stream |   packages/store/docs/snapshot.md
 // +--------------+--------------+--------------+----------------------------+
 const CRC_AT = 8;
 /** Length of the chunk header. */

@@ -9,7 +9,7 @@ import { bodyOfChunk } from "./chunks.ts";
 
 //  byte 0       1                    5
 // +------------+--------------------+-----------------------+
-// | TAG        | LENGTH (body)      | body                  |   docs/formats/snapshot.md
+// | TAG        | LENGTH (body)      | body                  |   packages/store/docs/snapshot.md
 // +------------+--------------------+-----------------------+
 const RECORD_HEAD_BYTES = 5;
 

@@ -1,4 +1,4 @@
-// The one rule of blame: what counts against a process, and what does not. docs/deploys/supervisor.md has it as a table.
+// The one rule of blame: what counts against a process, and what does not. packages/supervisor/docs/supervisor.md has it as a table.
 
 import type { Role } from "./state.ts";
 

@@ -1,4 +1,4 @@
-// What a proxy counts about its callers, in the form in which that leaves the machine. docs/deploys/judging.md explains its use.
+// What a proxy counts about its callers, in the form in which that leaves the machine. packages/deploy/docs/judging.md explains its use.
 
 import { boolean, integer, list, object, oneOf, optional, text, when } from "@dister/model/shape";
 import { OUTPUT } from "./process-report.ts";

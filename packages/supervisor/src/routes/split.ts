@@ -1,4 +1,4 @@
-// Chooses the version for each request while two versions run. docs/deploys/judging.md has these rules as a table.
+// Chooses the version for each request while two versions run. packages/deploy/docs/judging.md has these rules as a table.
 
 import type { Rng } from "@dister/types";
 import type { Pair, Side } from "../core/traffic.ts";

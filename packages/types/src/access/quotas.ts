@@ -6,7 +6,7 @@ import { LIMITS } from "../base/limits.ts";
  * `quota` is the default limit for one owner, and `total` the limit for all owners together. Only the total applies to records
  * without an owner. `atQuota` says what happens to a write beyond the quota: it is refused, or it evicts the owner's oldest
  * records. `perMachine` makes the default grow in a large fleet, whose machines may all share one token; see {@link defaultQuota}.
- * @see docs/formats/command.md, "Quotas"
+ * @see packages/store/docs/command.md, "Quotas"
  */
 export const RESOURCES = Object.freeze({
   // The total is `State.bytesMax`, which each node checks before it proposes a write.

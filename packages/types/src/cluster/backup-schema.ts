@@ -9,7 +9,7 @@ const id = z.string().refine(isHexId, { error: "16 hexadecimal digits" });
 /** What was done to the passwords and headers of checks. Only 0.6.0 writes `omitted`. */
 const SecretsSchema = z.enum(["none", "omitted", "encrypted"]);
 
-/** The head of a backup, see docs/formats/backup.md. Fields may be added without a new format version. */
+/** The head of a backup, see packages/store/docs/backup.md. Fields may be added without a new format version. */
 export const BackupHeadSchema = z
   .object({
     group: z.string().max(LIMITS.nameCharsMax).describe("Group of the cluster."),

@@ -1,6 +1,6 @@
 const KIB = 1024;
 
-/** Layout of a backup file, see docs/formats/backup.md. Sizes are in bytes. */
+/** Layout of a backup file, see packages/store/docs/backup.md. Sizes are in bytes. */
 export const BACKUP = Object.freeze({
   /** The first eight bytes of every backup. */
   magic: "DISTERBK",

@@ -13,7 +13,7 @@ type DigestCommand = { readonly type: "digest" };
 
 /**
  * A change of the state of `@dister/store`, told apart by `type`.
- * @see docs/formats/command.md for the limits and the effect of each command.
+ * @see packages/store/docs/command.md for the limits and the effect of each command.
  */
 export type Command =
   | KeyCommand
@@ -29,7 +29,7 @@ export type Command =
 export interface StampedCommand {
   /**
    * Unique id of the request, 1 to `LIMITS.requestIdCharsMax` + 1 characters; a repeated id is applied only once. See
-   * docs/formats/command.md.
+   * packages/store/docs/command.md.
    */
   readonly requestId: string;
   /** Log time: milliseconds since the bootstrap, the only clock of the state machine. */

@@ -8,7 +8,7 @@ import { FrameDecoder } from "./frame-decoder.ts";
 
 const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.replaceAll(/\s/g, ""), "hex"));
 
-/** Written by hand according to docs/formats/frame.md, with checksums from another implementation. */
+/** Written by hand according to packages/wire/docs/frame.md, with checksums from another implementation. */
 const VECTORS: readonly { name: string; bytes: Uint8Array; head: FrameHead; body: Uint8Array }[] = [
   {
     name: "a ping with an empty body",

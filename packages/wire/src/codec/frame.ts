@@ -25,7 +25,7 @@ export const FRAME_MAGIC = 0x44535452;
 export const FRAME_VERSION = 1;
 /**
  * The size of the header before the body of every frame.
- * @see docs/formats/frame.md
+ * @see packages/wire/docs/frame.md
  */
 export const FRAME_HEADER_BYTES = 20;
 /** Position of the checksum in the header. The checksum covers the header bytes before it, and the body. */
@@ -53,7 +53,7 @@ export const FRAME_KIND = Object.freeze({
 } as const);
 /**
  * A value of {@link FRAME_KIND}, which says how the body of a frame is encoded.
- * @see docs/formats/frame.md
+ * @see packages/wire/docs/frame.md
  */
 export type FrameKind = (typeof FRAME_KIND)[keyof typeof FRAME_KIND];
 const KIND_MAX = FRAME_KIND.progress;

@@ -24,7 +24,7 @@ const INFO: NodeInfo = {
   boot: "00112233445566B7",
 };
 
-/** The test vector of docs/formats/message.md, written by hand. */
+/** The test vector of packages/wire/docs/message.md, written by hand. */
 const VECTOR = `006e  0003 6ec3a9  0001 67  0008 31302e302e302e31  0001 32
   0123456789abcdef  01 02 01  0000000100000000  0000000000004e21  1046 1047 1048  01 fedcba9876543210
   03 00112233445566b7  00000002 cafe`;

@@ -66,7 +66,7 @@ export function packNodeInfo(info: NodeInfo): PackedNodeInfo {
   return { info, texts, bytes };
 }
 
-/** Writes a node info in the order of docs/formats/message.md. */
+/** Writes a node info in the order of packages/wire/docs/message.md. */
 export function writeNodeInfo(out: MessageWriter, { info, texts }: PackedNodeInfo): void {
   for (const text of texts) {
     out.u16(text.length);

@@ -6,7 +6,7 @@ import { commonVersion, decodePreface, encodePreface, type Preface, Secret, type
 const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.replaceAll(/\s/g, ""), "hex"));
 const show = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 
-/** The test vectors of docs/formats/handshake.md. */
+/** The test vectors of packages/wire/docs/handshake.md. */
 const DIALER = "01 01 02 01 000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 const LISTENER = "01 01 02 01 202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f";
 const PREFACES: Transcript = { dialer: hex(DIALER), listener: hex(LISTENER), group: "g", channel: new Uint8Array(0) };

@@ -8,7 +8,7 @@ const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.repla
 const show = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 const T7 = "0000000000000007";
 
-/** Test vectors, written by hand according to docs/formats/message.md. */
+/** Test vectors, written by hand according to packages/wire/docs/message.md. */
 const VECTORS: readonly [RaftMessage, string][] = [
   [
     { type: "vote", term: 7, pre: true, last: { index: 5, term: 3 }, transfer: false },

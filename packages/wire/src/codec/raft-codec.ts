@@ -7,7 +7,7 @@ import { checkRaftMessage } from "./raft-message-check.ts";
 
 /*
  * Layout of a Raft message: TYPE (1 byte), BITS (1 byte, unused bits 0), TERM (8 bytes), then the fields listed in
- * docs/formats/message.md. A number is 8 bytes (high 32 bits, low 32 bits), a position is index and term.
+ * packages/wire/docs/message.md. A number is 8 bytes (high 32 bits, low 32 bits), a position is index and term.
  */
 const TYPE = {
   vote: 1,

@@ -14,7 +14,7 @@ import {
 const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.replaceAll(/\s/g, ""), "hex"));
 const show = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 
-/** Written by hand according to docs/formats/message.md; the membership is {"v":1,"members":[]} in UTF-8. */
+/** Written by hand according to packages/wire/docs/message.md; the membership is {"v":1,"members":[]} in UTF-8. */
 const HEADER = `0000000000000004 0000000000000064 0000000000000003
   b13ca2a34a104276ae1354f8af5600c6f160799928725f6277c64be9561aee40 00000002 0000000000040001 00000014
   7b2276223a312c226d656d62657273223a5b5d7d`;

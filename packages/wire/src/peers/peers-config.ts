@@ -59,7 +59,7 @@ export interface TcpPeersOptions {
   readonly secret?: string | Uint8Array | readonly string[] | undefined;
   /**
    * Shared secret of the client nodes, which have no other secret. A peer that proves it gets only the rights of a client node;
-   * see docs/formats/handshake.md. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
+   * see packages/wire/docs/handshake.md. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
    */
   readonly clientSecret?: TcpPeersOptions["secret"];
   /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */

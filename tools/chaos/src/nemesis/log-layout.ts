@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Start of the data area with a million entries per file (docs/formats/log-file.md). */
+/** Start of the data area with a million entries per file (packages/log/docs/log-file.md). */
 const DATA_OFFSET = 10_002_432;
 const HEADER_BYTES = 64;
 const MAGIC = 0x444c5201;

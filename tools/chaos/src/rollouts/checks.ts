@@ -138,7 +138,7 @@ function hasStandIn(programs: readonly ProgramEvent[], { last, fromMs, toMs }: G
 
 /**
  * Whether a trial was rolled back while a standby served in place of the first slot. That leaves the standby alone until the first
- * slot has started again; see "During a rollout" in docs/deploys/supervisor.md.
+ * slot has started again; see "During a rollout" in packages/supervisor/docs/supervisor.md.
  */
 function isRolledBackSwitch({ programs, trials }: Evidence, { last, fromMs, toMs }: Gap): boolean {
   const first = `${last.member}/1`;

@@ -29,7 +29,7 @@ export const RULES = {
   close: "After `close()`",
 } as const;
 
-/** The rules of the workload `deployments`. docs/deploys/simulator.md explains them. */
+/** The rules of the workload `deployments`. tools/simulator/docs/deploys.md explains them. */
 export const DEPLOYMENT_RULES = [
   "healthy-processes",
   "serving-count",

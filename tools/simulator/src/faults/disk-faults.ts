@@ -33,7 +33,7 @@ interface FileChange {
 
 /**
  * Returns true if the damage may look like an interrupted batch, which the log does not detect
- * (docs/formats/log-file.md): damage to a last record whose last sector may hold only zeros, or damage that leaves a
+ * (packages/log/docs/log-file.md): damage to a last record whose last sector may hold only zeros, or damage that leaves a
  * sector with only zeros.
  */
 function looksTorn({ bytes, offset, changed }: FileChange): boolean {

@@ -42,7 +42,7 @@ export class Backups {
   }
 
   /**
-   * Generates a backup file (docs/formats/backup.md) while it is read, and sets the log id of its state on the call.
+   * Generates a backup file (packages/store/docs/backup.md) while it is read, and sets the log id of its state on the call.
    * @throws DisterError `DISTER_ERR_BUSY` beyond `LIMITS.backupsAtOnceMax`, and the errors of reads.
    */
   async *stream(consistency: Consistency, call: Pick<Call, "logId">): AsyncGenerator<Uint8Array> {

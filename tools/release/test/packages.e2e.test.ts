@@ -56,7 +56,7 @@ it("each program in the README of the repository prints what its comments say, o
   await using cluster = await startTestCluster();
   const env = { DISTER_URL: cluster.urls[0]!, ADDRESS: `127.0.0.1:${(await reservePorts(1))[0]}` };
   const programs = readmeExamples(ROOT);
-  expect(programs).toHaveLength(4);
+  expect(programs).toHaveLength(5);
   for (const program of programs) {
     writeFileSync(join(project, "try.mjs"), program);
     const printed = await run("node", ["try.mjs"], project, env);

@@ -1,4 +1,4 @@
-// The health of an instance without an agent, as docs/guides/health-checks.md and docs/reference/agents.md describe it.
+// The health of an instance without an agent, as docs/guides/health-checks.md and packages/server/docs/liveness.md describe it.
 
 import type { Service, ServiceInstance } from "@dister/types";
 import type { Health, InstanceConfig, InstanceName } from "@dister/types/internal";

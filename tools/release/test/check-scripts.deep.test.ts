@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { canBootMachines, installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";
 
-const GUIDE = readFileSync(new URL("../../../docs/guides/agents.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(new URL("../../../docs/reference/agents.md", import.meta.url), "utf8");
 const PLUGINS = "/usr/lib/nagios/plugins";
 
 type Row = readonly [service: string, command: string, shown: RegExp];

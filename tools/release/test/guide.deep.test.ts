@@ -17,8 +17,8 @@ const { tarballs } = inject("released");
 await run("npm", ["init", "-y"], project);
 await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", ...tarballs, ...LIBRARIES], project);
 
-// The first line of a block has the name of its file.
-const guide = readFileSync(join(ROOT, "docs/guides/applications.md"), "utf8");
+// The first line of a block has the name of its file. The tests in hosts/ run the section "Frameworks".
+const guide = readFileSync(join(ROOT, "docs/guides/applications.md"), "utf8").split("\n## Frameworks\n")[0]!;
 const files = [...guide.matchAll(/^```[jt]s\n(?:\/\/ (\S+)\n)?([\s\S]*?)^```/gm)].map(([, name, text]) => {
   writeFileSync(join(project, name!), text!);
   return name;

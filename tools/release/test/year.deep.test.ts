@@ -205,8 +205,8 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
   });
 
   test("after a break-in, the guide's lines lock Alice out, and a rebuilt machine serves again", async () => {
-    const page = "docs/guides/break-in.md";
-    const [revoke, , clean] = blocksOf(page) as [string[], string[], string[]];
+    const page = "docs/guides/securing.md";
+    const [revoke, , clean] = blocksOf(page, "After a break-in") as [string[], string[], string[]];
     await vm2.sh(revoke.join("\n"));
     expect((await company.attempt("dister ps")).code).toBe(9);
     await vm2.attempt(`set +e\n${clean.join("\n")}`);

@@ -46,7 +46,7 @@ export interface Balancer extends Disposable {
    * Calls a listener after each change of {@link instances}, until the returned function is called. If the listener returns a
    * promise, the drain of each instance that has left the list waits for that promise. The next
    * call does not wait for it. Errors of the listener go to `onError` of the client.
-   * @see docs/guides/frameworks.md for a gRPC channel and a database pool.
+   * @see docs/guides/applications.md for a gRPC channel and a database pool.
    */
   onChange(listener: (instances: readonly Instance[]) => unknown): () => void;
   /**

@@ -1,4 +1,4 @@
-// The rules for machines: which instances are on a machine, and which agent may own it (docs/reference/agents.md).
+// The rules for machines: which instances are on a machine, and which agent may own it (packages/server/docs/liveness.md).
 
 import type { Lease, Member, ServiceInstance } from "@dister/types";
 import {

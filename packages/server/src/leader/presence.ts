@@ -40,6 +40,8 @@ interface Contact {
  *
  * An agent is *silent* if it has sent no heartbeat for `AGENT_SILENT_MS`, has said that it stops, or has lost its lease. Otherwise,
  * it is in `#expected`.
+ *
+ * @see packages/server/docs/liveness.md for the rules that follow from a silence.
  */
 export class Presence {
   readonly #term: Term;

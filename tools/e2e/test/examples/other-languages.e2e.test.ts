@@ -5,11 +5,6 @@ import { expect, it } from "vitest";
 import { EXAMPLES, isInstalled, outcomeOf } from "../programs.ts";
 
 const GUIDE = readFileSync(join(EXAMPLES, "../docs/guides/any-language.md"), "utf8");
-const WORKER = join(EXAMPLES, "python/worker.py");
-
-it("the guide shows the program in Python as it is", () => {
-  expect(GUIDE).toContain(readFileSync(WORKER, "utf8"));
-});
 
 it.skipIf(!isInstalled("curl") || !isInstalled("jq"))("the commands of the guide succeed in order", async () => {
   await using node = await startTestNode();

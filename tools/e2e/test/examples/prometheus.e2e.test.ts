@@ -178,14 +178,11 @@ const TROUBLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   DisterServiceListOld: { 'prometheus_sd_http_failures_total{job="prometheus"}': "7+1x120" },
 };
 
-/** Blocks of the guide that relabel services, each under the line before it. */
-function relabelling(): { readonly about: string; readonly block: string }[] {
+/** Blocks of the guide that relabel services. */
+function relabelling(): string[] {
   const text = readFileSync(here("../docs/guides/operating.md"), "utf8");
   const section = text.slice(text.indexOf("## Discovering services"), text.indexOf("## Alerts"));
-  return [...section.matchAll(/^(.+)\n\n```yaml\n([\s\S]*?)```/gm)].map(([, about, block]) => ({
-    about: about!,
-    block: block!,
-  }));
+  return [...section.matchAll(/^```yaml\n([\s\S]*?)```/gm)].map(([, block]) => block!);
 }
 
 /** A block as a whole configuration: some are a job, some its settings, some its relabelling. */
@@ -243,25 +240,17 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
   }
 
   it("relabels targets as the guide describes", async () => {
-    const blocks = relabelling();
-    const outcomes = await Promise.all(blocks.map(({ block }, number) => scraped(block, number)));
-    expect(Object.fromEntries(blocks.map(({ about }, i) => [about, outcomes[i]]))).toEqual({
-      "Every node serves the list of services, so Prometheus can ask the node on its own machine:": [
-        "https://127.0.0.1:8443/metrics is 127.0.0.1:8443 of shop",
-      ],
-      "Select services by name:": [
-        "http://127.0.0.1:7001/metrics is 127.0.0.1:7001",
-        "http://127.0.0.1:7002/metrics is 127.0.0.1:7002",
-        "http://127.0.0.1:8443/metrics is 127.0.0.1:8443",
-      ],
-      "Scrape metrics from another port:": Array.from(
-        { length: 4 },
-        () => "http://127.0.0.1:9100/metrics is 127.0.0.1:9100",
-      ),
-      "Scrape databases through the exporter on their machine:": ["http://127.0.0.1:9187/metrics is 127.0.0.1:9187"],
-      "Probe the URLs of `http` checks, without their query, through a blackbox exporter:": [
-        "http://127.0.0.1:9115/probe?target=https://127.0.0.1:8443/health is https://127.0.0.1:8443/health",
-      ],
-    });
+    const [all, byName, otherPort, probed, ...further] = await Promise.all(relabelling().map(scraped));
+    expect(all).toEqual(["https://127.0.0.1:8443/metrics is 127.0.0.1:8443 of shop"]);
+    expect(byName).toEqual([
+      "http://127.0.0.1:7001/metrics is 127.0.0.1:7001",
+      "http://127.0.0.1:7002/metrics is 127.0.0.1:7002",
+      "http://127.0.0.1:8443/metrics is 127.0.0.1:8443",
+    ]);
+    expect(otherPort).toEqual(Array.from({ length: 4 }, () => "http://127.0.0.1:9100/metrics is 127.0.0.1:9100"));
+    expect(probed).toEqual([
+      "http://127.0.0.1:9115/probe?target=https://127.0.0.1:8443/health is https://127.0.0.1:8443/health",
+    ]);
+    expect(further).toEqual([]);
   });
 });

@@ -125,7 +125,7 @@ describe.skipIf(!isBuilt || BROWSER === undefined)("the search of the site", () 
     ["quota", "/docs/guides/securing.html#quotas-and-rate-limits"],
     ["mTLS", "/docs/guides/securing.html#mutual-tls-mtls-between-nodes"],
     ["rotating certificates", "/docs/guides/securing.html#certificate-rotation"],
-    ["multiple data centers", "/docs/guides/non-goals.html#multi-datacenter-federation"],
+    ["multiple data centers", "/docs/guides/comparison.html#multi-datacenter-federation"],
     [
       "What should I do if I would like to have something such as the usual sticky sessions?",
       "/docs/guides/services.html#sticky-sessions",

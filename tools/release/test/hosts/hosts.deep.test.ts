@@ -1,4 +1,4 @@
-// Runs the recipes of docs/guides/frameworks.md with the packed client. Those for Next.js are in next.deep.test.ts.
+// Runs the recipes of docs/guides/applications.md with the packed client. Those for Next.js are in next.deep.test.ts.
 
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -51,7 +51,7 @@ const HOSTS: readonly Host[] = [
 ];
 
 function httpClient(name: string, recipe: string): Host {
-  const files = { "orders.mjs": RECIPES[recipe]! };
+  const files = { "call-orders.mjs": RECIPES[recipe]! };
   return { name, files, command: [process.execPath, "server.mjs"], stop: sigterm(CLOSED) };
 }
 

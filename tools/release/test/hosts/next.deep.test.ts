@@ -1,4 +1,4 @@
-// Runs the recipe for Next.js of docs/guides/frameworks.md with the packed client. The other hosts are in hosts.deep.test.ts.
+// Runs the recipe for Next.js of docs/guides/applications.md with the packed client. The other hosts are in hosts.deep.test.ts.
 
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// A project with the packed client, the programs of other people, and the files of the guide "Frameworks".
+// A project with the packed client, the programs of other people, and the files of the section "Frameworks" of the guide.
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { afterAll, inject } from "vitest";
 import { run } from "../../src/run.ts";
 import { ROOT } from "../../src/staged.ts";
 
-const guide = readFileSync(join(ROOT, "docs/guides/frameworks.md"), "utf8");
+const guide = readFileSync(join(ROOT, "docs/guides/applications.md"), "utf8").split("\n## Frameworks\n")[1]!;
 
 /** The blocks of the guide, by the file name in their first line. */
 export const RECIPES: Readonly<Record<string, string>> = Object.fromEntries(

@@ -1,15 +1,9 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CONFLICT_CONDITIONS } from "../../../packages/types/src/base/errors.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
-
-test("docs/reference/errors.md has a row for every condition of a conflict", () => {
-  const [section = ""] = read("docs/reference/errors.md").split("### Conflicts")[1]!.split("\n## ");
-  expect([...section.matchAll(/^\| `(\w+)`/gm)].map(([, condition]) => condition)).toEqual(CONFLICT_CONDITIONS);
-});
 
 test("no code creates a conflict without its condition", () => {
   const sources = globSync("{apps,packages}/*/src/**/*.ts", { cwd: ROOT }).filter((path) => !path.endsWith(".test.ts"));

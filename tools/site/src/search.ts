@@ -38,8 +38,7 @@ const PAGE_WEIGHTS: readonly (readonly [prefix: string, weight: number])[] = [
   ["/docs/reference/", 0.8],
   ["/docs/glossary", 0.6],
   ...deployPages(1, ["deploying", "daily-work", "rollouts", "rollbacks", "secrets", "outage", "from-pm2"]),
-  ...deployPages(0.8, ["cli", "dister-yaml", "exit-codes", "console", "access", "threat-model"]),
-  ...deployPages(0.6, ["glossary"]),
+  ...deployPages(0.8, ["cli", "dister-yaml", "exit-codes", "console", "access"]),
   ["/api/", 0.35],
   ["/", 0.45],
 ];

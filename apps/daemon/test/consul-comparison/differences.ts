@@ -404,7 +404,7 @@ const DNS: Difference[] = [
   },
 ];
 
-/** All differences that the comparison finds; `npm test -- consul-differences -u` writes them into the reference. */
+/** All differences that the comparison finds; `pnpm docs:update` writes them into the reference. */
 export const DIFFERENCES: readonly Difference[] = [
   ...OUT_OF_SCOPE,
   ...KEYS,

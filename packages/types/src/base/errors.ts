@@ -169,32 +169,54 @@ export type ErrorDetails = Readonly<Record<string, string | number | boolean | n
 
 /**
  * What `details.condition` of a `DISTER_ERR_CONFLICT` can be: the condition that was not met. The list can grow.
- * @see docs/reference/errors.md
+ * The comments below are the text of docs/reference/errors.md.
  */
 export const CONFLICT_CONDITIONS = [
+  /** The lock `details.lock` is not held with this token. Stop the work that the lock protects. It is checked before the conditions on keys. */
   "fence",
+  /** The key `details.key` has changed. Read it, and try again. `kv import` names no key. */
   "ifModifyIndex",
+  /** The key `details.key` exists. */
   "ifAbsent",
+  /** Another registration has taken the instance. */
   "ifLease",
+  /** An instance or a role has been changed, created, or removed since the copy with this `revision` was read. */
   "revision",
+  /** A Consul session holds the key, so it cannot get another lease. */
   "unlocked",
+  /** The counter `details.key` holds no integer, or the sum is too large. */
   "integerValue",
+  /** The cluster already has its first token. */
   "noTokens",
+  /** A token would have the role `details.role`, which would not exist. */
   "roleExists",
+  /** No token would keep the right `admin` without an expiry. */
   "adminRemains",
+  /** The change would break a rule for the policies of Consul. */
   "policy",
+  /** Another node, machine, token, or instance has the name or the id. */
   "nameFree",
+  /** A machine cannot take its new name yet. Only nodes get this error. */
   "renameAllowed",
-  /** The drain of a zone would leave a service without instances. */
+  /** The drain of a zone would leave a service without an instance in use. */
   "instancesLeft",
+  /** The cluster has as many machines as a server accepts, so a new machine cannot join. */
   "belowLimit",
+  /** The node or the old cluster still runs. */
   "stopped",
+  /** The cluster was not created with `dister init`, and has no CA. */
   "hasCa",
+  /** The CA has been replaced in the meantime. */
   "currentCa",
+  /** The application has got another version in the meantime. */
   "currentVersion",
+  /** The change to accept was rolled back. */
   "notRolledBack",
+  /** The version is still baking, so there is nothing to dismiss yet. */
   "notBaking",
+  /** The instance cannot return to service, because its machine is drained, or its own process has drained it. */
   "notDrained",
+  /** The release command of the application has not ended, or has failed. */
   "releaseCommandDone",
 ] as const;
 export type ConflictCondition = (typeof CONFLICT_CONDITIONS)[number];

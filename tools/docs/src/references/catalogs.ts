@@ -2,7 +2,7 @@
 
 import { EXIT } from "../../../../apps/cli/src/terminal/exit-code.ts";
 import { NODE_PROBLEMS, type ProblemType } from "../../../../packages/types/src/admin/node-problems.ts";
-import { ERRORS, type ErrorCode } from "../../../../packages/types/src/base/errors.ts";
+import { CONFLICT_CONDITIONS, ERRORS, type ErrorCode } from "../../../../packages/types/src/base/errors.ts";
 import { LIMITS } from "../../../../packages/types/src/base/limits.ts";
 import { type Property, propertiesOf } from "./doc-comments.ts";
 import { code, formatNumber, prose, type Row, table } from "./markdown.ts";
@@ -12,7 +12,7 @@ const SIZE_UNITS = { MiB: 2 ** 20, KiB: 2 ** 10, bytes: 1 };
 const TIME_UNITS = { h: 3_600_000, min: 60_000, s: 1_000, ms: 1 };
 
 export function errorRegions(source: string): Regions {
-  return tablesByGroup(
+  const codes = tablesByGroup(
     propertiesOf(source, "ERRORS"),
     ["code", "status", "retryable", "effect", "message"],
     ({ name }) => {
@@ -20,6 +20,15 @@ export function errorRegions(source: string): Regions {
       return [code(name), String(status), retryable ? "yes" : "no", effect, code(message)];
     },
   );
+  return new Map([...codes, ["conflicts", conflictTable(source)]]);
+}
+
+function conflictTable(source: string): string {
+  const rows = CONFLICT_CONDITIONS.map((name) => {
+    const summary = new RegExp(`/\\*\\* (.+) \\*/\\s+"${name}",`).exec(source)?.[1] ?? "";
+    return [code(name), meaningOf({ name, summary })];
+  });
+  return table(["condition", "what was found instead"], rows);
 }
 
 export function limitRegions(source: string): Regions {
@@ -51,7 +60,7 @@ function tablesByGroup(properties: readonly Property[], header: Row, rowOf: (pro
   return new Map([...groups].map(([group, members]) => [group, table(header, members.map(rowOf))]));
 }
 
-function meaningOf({ name, summary }: Property): string {
+function meaningOf({ name, summary }: Pick<Property, "name" | "summary">): string {
   if (summary === "") throw new Error(`${name} needs a doc comment, which becomes its text in the reference.`);
   return prose(summary);
 }

@@ -1,4 +1,4 @@
-// The rule by which a node without a leader corrects the instances of a service (docs/reference/dns.md).
+// The rule by which a node without a leader corrects the instances of a service (packages/dns/DESIGN.md).
 
 import { isAbsent, isHealthy, passesOwnChecks, usability, worstStatus } from "@dister/model/services";
 import type { Service, ServiceInstance } from "@dister/types";

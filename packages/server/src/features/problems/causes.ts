@@ -1,4 +1,4 @@
-// Finds the problems that have one cause, so that the list has one line for them. docs/reference/problems.md states the rules.
+// Finds the problems that have one cause, so that the list has one line for them. packages/server/docs/problem-list.md has the rules.
 
 import { NODE_CHECKS_SERVICE } from "@dister/model/consul-catalog";
 import { hasFailed, machineKeyOf, machineKeys, memberMachine } from "@dister/model/services";

@@ -27,6 +27,7 @@ export default defineConfig({
       { test: { name: "unit", ...unit, ...group(2, 5), exclude: [E2E, DEEP, COMPUTING, CONSOLE] } },
       { test: { name: "unit:console", ...unit, ...group(2, 5), isolate: true, dir: inRoot("apps/console") } },
       { test: { name: "e2e", ...limit(600_000), ...group(3, 6), include: [E2E] } },
+      // biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the deep tests.
       ...deepParts(process.env["DEEP_PART"]).map(({ name, workers, ...files }, at) => ({
         test: { name: `deep:${name}`, ...deep, ...group(4 + at, workers), ...files },
       })),

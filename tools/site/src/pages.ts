@@ -14,7 +14,13 @@ const withSlashes = (path: string): string => path.replaceAll(sep, "/");
 
 /** The Markdown files that become pages, from the root of the repository. */
 export const WRITTEN_PAGES = globSync(
-  ["*.md", "docs/**/*.md", "examples/*.md", "{apps,examples,packages,tools}/*/*.md", "{packages,tools}/*/docs/*.md"],
+  [
+    "*.md",
+    "docs/**/*.md",
+    "examples/*.md",
+    "{apps,examples,packages,tools}/*/*.md",
+    "{apps,packages,tools}/*/docs/*.md",
+  ],
   { cwd: ROOT },
 ).map(withSlashes);
 

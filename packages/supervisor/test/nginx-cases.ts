@@ -8,7 +8,7 @@ const CHUNKS = "2\r\nab\r\n0\r\n\r\n";
 
 export const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "PROPFIND"];
 
-/** A case in which the proxy differs from nginx names a row of "Differences from nginx" in docs/deploys/proxy.md. */
+/** A case in which the proxy differs from nginx names a row of "Differences from nginx" in packages/supervisor/docs/proxy.md. */
 export type Case = readonly [name: string, bytes: string, difference?: string];
 
 export const REQUESTS: readonly Case[] = [

@@ -18,7 +18,7 @@ import { JUDGING } from "./stage.ts";
 type Received = Record<string, unknown>;
 
 const NGINX = WEB_SERVERS.nginx;
-const DOCS = new URL("../../../docs/deploys/proxy.md", import.meta.url);
+const DOCS = new URL("../docs/proxy.md", import.meta.url);
 
 describe.skipIf(!existsSync(NGINX))("the proxy and nginx", () => {
   let received: Received = {};

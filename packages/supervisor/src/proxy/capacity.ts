@@ -1,4 +1,4 @@
-/** Bounds the connections of a proxy, their memory, and their idle time. It knows no socket. See docs/deploys/proxy.md. */
+/** Bounds the connections of a proxy, their memory, and their idle time. It knows no socket. See packages/supervisor/docs/proxy.md. */
 import type { Clock, Timer } from "@dister/types";
 
 export interface CapacityOptions {

@@ -1,4 +1,4 @@
-/** Holds the idle connections to the processes that have the setting `keepalive`. See docs/deploys/proxy.md. */
+/** Holds the idle connections to the processes that have the setting `keepalive`. See packages/supervisor/docs/proxy.md. */
 import type { Clock, Timer } from "@dister/types";
 import type { ProgramSocket } from "./sockets.ts";
 

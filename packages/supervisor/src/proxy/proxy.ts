@@ -1,4 +1,4 @@
-/** The local proxy of `dister run`. It holds the port of an instance while its processes come and go. See docs/deploys/proxy.md. */
+/** The local proxy of `dister run`. It holds the port of an instance while its processes come and go. See packages/supervisor/docs/proxy.md. */
 import type { Socket } from "node:net";
 import type { Clock } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
@@ -48,7 +48,7 @@ export interface ProxyOptions {
   readonly holdMs: number;
   /** Decides whether `HEALTH_PATH` is answered with 200 or with 503. */
   readonly isHealthy: () => boolean;
-  /** Default: as much as the limit on open files allows, up to the limits in docs/deploys/proxy.md. */
+  /** Default: as much as the limit on open files allows, up to the limits in packages/supervisor/docs/proxy.md. */
   readonly limits?: CapacityLimits | undefined;
   /** Receives lines for the operator. */
   readonly log: (line: string) => void;

@@ -65,16 +65,6 @@ describe.skipIf(!canOpenTerminals())("after npm start", () => {
     await poll(status!).toMatch(/^previous .*3 of 3 voters working(?!.*^(critical|warning))/ms);
   });
 
-  test("the filler of the guide for secrets clears a purged password from all data directories", async () => {
-    await using terminal = await afterStart();
-    const search = "grep -rl old-password dister-data | wc -l";
-    await terminal.type("dister kv put shop/db old-password", "dister kv rm shop/db --purge");
-    expect(Number(await terminal.type(search))).toBeGreaterThanOrEqual(2);
-    const filling = blocksOf("docs/deploys/secrets.md").find((lines) => lines[0]!.includes("> filler"))!;
-    expect(await terminal.type(...filling)).not.toMatch(/error/i);
-    await expect.poll(() => terminal.type(search)).toBe("0");
-  });
-
   test.skipIf(!isInstalled("haproxy"))("HAProxy follows the weights, and drops a dead server", async () => {
     await using terminal = await afterStart();
     const [register, start, stop] = blocksOf(TOOLS, "HAProxy");

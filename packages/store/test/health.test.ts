@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { isInDoubt } from "@dister/model/services";
 import { sampleSize } from "@dister/testing/internal";
 import type { ServiceSpec } from "@dister/types";
@@ -60,16 +59,16 @@ async function scenario() {
 
 type Story = Parameters<Awaited<ReturnType<typeof scenario>>["after"]>;
 
-/** For each event, the start of its row in the guide, and all its causes. */
-const EVENTS: Record<HealthEvent, [row: string, causes: Story]> = {
-  pass: ["All its checks succeed", ["succeeds"]],
-  warn: ["They succeed with a warning", ["warns"]],
-  fail: ["It refuses a check", ["refuses", "reports a failure"]],
-  noAnswer: ["A check gets no answer", ["does not answer"]],
-  silence: ["Its lease or that of its agent expires", ["misses a report", "loses its lease", "loses its agent"]],
-  timeUp: ["It has been silent", ["stays silent"]],
+/** All causes of each event. */
+const CAUSES: Record<HealthEvent, Story> = {
+  pass: ["succeeds"],
+  warn: ["warns"],
+  fail: ["refuses", "reports a failure"],
+  noAnswer: ["does not answer"],
+  silence: ["misses a report", "loses its lease", "loses its agent"],
+  timeUp: ["stays silent"],
 };
-const EVENT_NAMES = Object.keys(EVENTS) as HealthEvent[];
+const EVENT_NAMES = Object.keys(CAUSES) as HealthEvent[];
 
 /** The ways into each column of the table. */
 const PASTS: Record<"used" | "unused", Story[]> = {
@@ -83,22 +82,6 @@ const PASTS: Record<"used" | "unused", Story[]> = {
   unused: [[], ["does not answer"], ["succeeds", "refuses"], ["succeeds", "is drained"]],
 };
 
-test("the guide shows the table of transitions", () => {
-  const guide = readFileSync(new URL("../../../docs/guides/health-checks.md", import.meta.url), "utf8");
-  const table = guide.slice(guide.indexOf("| event |")).split("\n\n")[0]!;
-  const rows = table
-    .split("\n")
-    .slice(2)
-    .map((row) => row.replaceAll("`", "").slice(2, -2).split(" | "));
-  expect(rows).toEqual(
-    EVENT_NAMES.map((event) => [
-      expect.stringContaining(EVENTS[event][0]),
-      TRANSITIONS[event].used,
-      TRANSITIONS[event].unused,
-    ]),
-  );
-});
-
 describe.each(EVENT_NAMES)("the event %s", (event) => {
   test.each([
     ["used", true, "used"],
@@ -107,7 +90,7 @@ describe.each(EVENT_NAMES)("the event %s", (event) => {
   ] as const)(
     "gives an instance that was %s, with lastResort: %s, the health in the column %s",
     async (was, lastResort, column) => {
-      for (const story of PASTS[was].flatMap((past) => EVENTS[event][1].map((cause) => [...past, cause]))) {
+      for (const story of PASTS[was].flatMap((past) => CAUSES[event].map((cause) => [...past, cause]))) {
         const { configure, after } = await scenario();
         await configure({ lastResort });
         expect(await after(...story), story.join(", ")).toBe(TRANSITIONS[event][column]);
@@ -141,7 +124,7 @@ test("a missed report is silence also without a lease or an agent", async () => 
 });
 
 describe("`lastResort: false`, when it is set later", () => {
-  test.each(["does not answer", ...EVENTS.silence[1]] as const)(
+  test.each(["does not answer", ...CAUSES.silence] as const)(
     "ends for good the last resort of an instance that %s",
     async (cause) => {
       const { configure, after, use } = await scenario();

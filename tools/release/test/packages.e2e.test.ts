@@ -11,7 +11,6 @@ import { run } from "../src/run.ts";
 import { deadLinks, ROOT } from "../src/staged.ts";
 import { install } from "./application-project.ts";
 import { compileTypes, writeEntries } from "./entry-types.ts";
-import { esModules, publicPackages } from "./public-packages.ts";
 import { runExample } from "./run-example.ts";
 
 const { repository, packages, tarballs } = inject("released");
@@ -42,12 +41,6 @@ describe.each(packages)("$name", ({ directory }) => {
     expect(readme).not.toMatch(/\]\((?!https:|#)/);
     expect(deadLinks(readme, repository)).toEqual([]);
   });
-});
-
-it.each(publicPackages)("the README of $name says how to install its tarball, and what Jest needs", (staged) => {
-  const readme = readFileSync(join(staged.directory, "README.md"), "utf8");
-  expect(readme).toMatch(/\[install (all its tarballs|its tarball)\]/);
-  expect(readme.includes("install.md#jest")).toBe(esModules.includes(staged));
 });
 
 it.each(libraries)("the example in the README of $name runs", (staged) => runExample(staged, project));

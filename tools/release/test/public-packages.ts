@@ -3,7 +3,7 @@ import { inject } from "vitest";
 const INTERNAL = ["model", "consul", "dns", "certificates", "deploy", "supervisor", "secrets", "console"];
 
 /** The packed packages that are meant for users. */
-export const publicPackages = inject("released").packages.filter(
+const publicPackages = inject("released").packages.filter(
   ({ name }) => !INTERNAL.includes(name.replace("@dister/", "")),
 );
 

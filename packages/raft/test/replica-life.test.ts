@@ -1,4 +1,4 @@
-// Tests what the README says about when the functions and events of a replica run, and about the snapshot of `close`.
+// Tests what docs/state-machine.md says about when the functions and events of a replica run, and about the snapshot of `close`.
 import { NO_LOGGER } from "@dister/types";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { startReplica } from "../src/index.ts";

@@ -1,9 +1,10 @@
 import { stripVTControlCharacters } from "node:util";
+import { eastAsianWidth } from "get-east-asian-width";
 
 /** A column of a text table. */
 export interface Column {
   readonly title: string;
-  /** Minimum width in characters. */
+  /** Minimum width in cells of the terminal. */
   readonly width?: number;
   readonly align?: "left" | "right";
 }
@@ -48,9 +49,14 @@ export function shortened(text: string, count: number): string {
   return end === text.length ? text : `${text.slice(0, end)}…`;
 }
 
-/** Length in code points. */
+/** Returns how many cells of a terminal a text fills. An East Asian character or an emoji fills two. */
 export function displayLength(text: string): number {
-  return text.length - (text.match(/[\u{10000}-\u{10ffff}]/gu)?.length ?? 0);
+  if (/^[ -~]*$/.test(text)) return text.length;
+  // Combining marks, format characters, and the later letters of a decomposed Korean syllable have no cell of their own.
+  const spacing = text.replace(/[\p{Mn}\p{Me}\p{Cf}\u1160-\u11ff]/gu, "");
+  let cells = 0;
+  for (const char of spacing) cells += eastAsianWidth(char.codePointAt(0)!);
+  return cells;
 }
 
 type Cell = string | number | null | undefined;

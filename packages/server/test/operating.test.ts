@@ -1,6 +1,6 @@
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import type { LogFields, Logger } from "@dister/types";
+import { type LogFields, type Logger, ROLE } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
@@ -9,6 +9,7 @@ afterEach(() => cluster.close());
 
 interface Status {
   readonly waitingFor: string | null;
+  readonly quorum: { voters: number; working: number } | null;
   readonly leadership: { leader: string; term: number; reason: string; since: string; forMs: number } | null;
   readonly leaderless: { since: string; forMs: number; reason: string } | null;
   readonly leaders: readonly { leader: string; term: number; reason: string; ended: { reason: string } | null }[];
@@ -84,6 +85,16 @@ describe("GET /api/v1/cluster/status", () => {
     expect((await statusOf(leader)).members.find(({ id }) => id === other.id)!.lag).toBe(0);
   });
 
+  it("shows no lag and no last contact of a member that has died before the leader's election", async () => {
+    const { leader, others } = await bootstrap(3);
+    await leader.kill();
+    await until(() => others.every(({ node }) => node.notReady === undefined && node.status!.leader !== leader.id));
+    const { members } = await statusOf(cluster.leader!);
+    expect(members.find(({ id }) => id === leader.id)).toMatchObject({ status: "dead", lag: null, silentMs: null });
+    const metrics = await (await fetch(`${cluster.leader!.url}/metrics`)).text();
+    expect(metrics.match(/^dister_raft_peer_lag_entries.*/gm)).toEqual([expect.not.stringContaining(leader.id)]);
+  });
+
   it("names the unreachable voters if there is no leader", async () => {
     const { leader, others } = await bootstrap(3);
     await Promise.all(others.map((node) => node.kill()));
@@ -95,6 +106,23 @@ describe("GET /api/v1/cluster/status", () => {
     expect(status.leaderless).toMatchObject({ reason: "lost touch with a majority", forMs: expect.any(Number) });
     expect(status.members.filter((member) => member.status === "alive").map(({ id }) => id)).toEqual([leader.id]);
     expect(status.members.every(({ silentMs }) => silentMs === null)).toBe(true);
+  });
+
+  it("counts the voters of the newest membership on a server that has missed a change", async () => {
+    const { leader, others } = await bootstrap(5);
+    const [away, demoted, ...lost] = others as [TestNode, TestNode, ...TestNode[]];
+    const peers = [1, 2, 3, 4, 5];
+    await Promise.all([away.kill(), demoted.kill()]);
+    await cluster.start(demoted.number, { peers, role: ROLE.monitor });
+    await until(() => leader.node.status!.membership.members.some(({ voter }) => !voter));
+    await Promise.all(lost.map((node) => node.kill()));
+    await until(() => cluster.leader === undefined);
+    const returned = await cluster.start(away.number, { peers });
+    const names = lost.map(({ number }) => `node${number}`).sort();
+    await until(async () => (await statusOf(returned)).members.filter(({ status }) => status === "alive").length === 3);
+    const { waitingFor, quorum } = await statusOf(returned);
+    expect(waitingFor).toMatch(new RegExp(`^no leader: 2 of 4 voters .* 3 needed; unreachable: ${names.join(", ")}$`));
+    expect(quorum).toMatchObject({ voters: 4, working: 2 });
   });
 
   it("includes the disk usage, or null after a disk error", async () => {

@@ -2,6 +2,7 @@ import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
 import type { NodeProblem } from "@dister/types";
 import { type AccountUse, type OwnerUsage, RESOURCE_NAMES, type VoterCounts } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "@prometheus-io/client";
+import { isLagKnown } from "../cluster/peer-lag.ts";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
 /** Source of the values that are read at each scrape. */
@@ -125,7 +126,7 @@ export function peerGauges(registry: Registry, source: MetricsSource): void {
   const perPeer = (
     name: string,
     help: string,
-    read: (peer: PeerProgress, status: CoreStatus) => number,
+    read: (peer: PeerProgress, status: CoreStatus) => number | undefined,
   ): Gauge<"peer"> =>
     new Gauge({
       name,
@@ -135,11 +136,14 @@ export function peerGauges(registry: Registry, source: MetricsSource): void {
       collect() {
         this.reset();
         const status = source.status();
-        for (const peer of status?.progress ?? []) this.set({ peer: peer.id }, read(peer, status!));
+        for (const peer of status?.progress ?? []) {
+          const value = read(peer, status!);
+          if (value !== undefined) this.set({ peer: peer.id }, value);
+        }
       },
     });
   perPeer("dister_raft_peer_lag_entries", "Entries that a peer has not stored yet, on the leader.", (peer, status) =>
-    Math.max(0, status.lastIndex - peer.match),
+    isLagKnown(peer) ? Math.max(0, status.lastIndex - peer.match) : undefined,
   );
   perPeer(
     "dister_raft_peer_silent_seconds",

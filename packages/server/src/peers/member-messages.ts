@@ -22,6 +22,8 @@ export interface MembersView {
   readonly index: number;
   /** The members to which the node is connected. */
   readonly connected: readonly NodeId[];
+  /** What the node would hold an election with. Its membership need not be committed. Absent in the reply of 0.6.0. */
+  readonly election?: Pick<CoreStatus, "membership" | "membershipIndex" | "damaged">;
 }
 
 /** What the leader reports about its own term, and about how far each member has replicated the log. */

@@ -168,9 +168,13 @@ export class MembershipManager {
 
   view(): MembersView {
     const status = this.#raft.status();
-    const { membership, membershipIndex, commitIndex } = status;
-    const ids = membership.members.map(({ id }) => id);
-    return { ids, index: commitIndex >= membershipIndex ? membershipIndex : 0, connected: this.#connected(status) };
+    const { membership, membershipIndex, commitIndex, damaged } = status;
+    return {
+      ids: membership.members.map(({ id }) => id),
+      index: commitIndex >= membershipIndex ? membershipIndex : 0,
+      connected: this.#connected(status),
+      election: { membership, membershipIndex, damaged },
+    };
   }
 
   /**

@@ -14,8 +14,10 @@ import type { NodeView } from "@dister/types/internal";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
+import { isLagKnown } from "../../cluster/peer-lag.ts";
 import type { LeaderView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
+import type { MembersViews } from "./leaderless.ts";
 import { viewNode } from "./node-view.ts";
 
 /** A member that does not respond within this time is shown as dead, with its last known data. */
@@ -58,9 +60,10 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
   );
   return members.map(({ voter, id, role }, position) => {
     const info = infos[position]!;
-    const known = view?.progress.find((peer) => peer.id === id);
-    // Without a leader, only the log id that a live node reports is reliable.
-    const stored = known?.match ?? (isAlive(info) ? logIdIndex(info.logid) : null);
+    // A new leader knows neither the log nor the last contact of a member that has never answered it.
+    const known = view?.progress.find((peer) => peer.id === id && (isLagKnown(peer) || isAlive(info)));
+    const reported = isAlive(info) ? logIdIndex(info.logid) : null;
+    const stored = known && isLagKnown(known) ? known.match : reported;
     const silentMs = id === status.leader ? status.leaderSilentMs : (known?.silentMs ?? null);
     return {
       ...viewNode(info),
@@ -72,6 +75,16 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
       mark: known?.lostData ? "lost data" : known?.damaged ? "damaged" : null,
     };
   });
+}
+
+/** Asks each connected member for its membership. */
+export async function membersViews(status: CoreStatus, parts: MembersReportParts): Promise<MembersViews> {
+  const { transport, peers } = parts;
+  const asked = status.membership.members.filter(({ id }) => id !== status.id && transport.isUp(id));
+  const replies = await Promise.allSettled(
+    asked.map(async ({ id }) => [id, await peers.call(id, "members.view", null, CALL_MS)] as const),
+  );
+  return new Map(replies.flatMap((reply) => (reply.status === "fulfilled" ? [reply.value] : [])));
 }
 
 async function infoOf(member: Member, parts: MembersReportParts): Promise<NodeInfo> {

@@ -1,8 +1,8 @@
 import type { CoreStatus } from "@dister/raft/internal";
 import type { Clock, NodeProblem, StateMachine, StateReader } from "@dister/types";
-import { type MemberEvent, type MemberStatus, stateVersionOf } from "@dister/types/internal";
+import { type MemberEvent, type MemberStatus, stateVersionOf, voterIds } from "@dister/types/internal";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
-import { type MemberState, NO_LEADER_REASON } from "../../cluster/member-state.ts";
+import { NO_LEADER_REASON } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import type { Paced } from "../../dispatch/paced.ts";
 import { knownAge } from "../../gateway/reads.ts";
@@ -12,8 +12,8 @@ import type { Corrections } from "../corrections/corrections.ts";
 import { fullestOwners } from "../owners/fullest-owners.ts";
 import { countVoters } from "../problems/quorum.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
-import { leaderlessReason } from "./leaderless.ts";
-import { type MembersReportParts, membersReport } from "./members-report.ts";
+import { leaderlessReason, type MembersViews, newestMembership } from "./leaderless.ts";
+import { type MembersReportParts, membersReport, membersViews } from "./members-report.ts";
 import { viewNode } from "./node-view.ts";
 
 const OWNERS_MAX = 5;
@@ -44,16 +44,19 @@ export async function statusReport(parts: StatusReportParts, fleet: Paced<FleetR
   const { status } = member;
   const isUp = (id: string): boolean => id === self.id || transport.isUp(id);
   const ids = (status?.membership.members ?? []).map(({ id }) => id);
-  const [members, disk, nodeProblems, { owners, clients }] = await Promise.all([
+  const { notReady } = member;
+  const [listed, views, disk, nodeProblems, { owners, clients }] = await Promise.all([
     status === null || member.isRemoved ? [] : membersReport(parts),
+    status !== null && notReady === NO_LEADER_REASON ? membersViews(status, parts) : undefined,
     host?.disk().catch(() => null) ?? null,
     parts.problems.list(),
     fleet.next(),
   ]);
+  const members = status && views ? withNewestVotes(listed, status, views) : listed;
   return {
     node: viewNode(self.info()),
     cluster: identity.current.clusterId || null,
-    waitingFor: waitingFor(member, isUp),
+    waitingFor: status && views ? leaderlessReason(status, views) : (notReady ?? null),
     nodeProblems,
     otherClusters: parts.otherClusters.all,
     raft: status === null ? null : raftReport(status, clock.nowMs()),
@@ -83,10 +86,14 @@ function shownQuorum(members: MemberStatus["members"]): MemberStatus["quorum"] {
   return voters.length === 0 ? null : countVoters(voters, (id) => working.includes(id));
 }
 
-function waitingFor(member: MemberState, isUp: (id: string) => boolean): string | null {
-  const { status, notReady } = member;
-  if (notReady === NO_LEADER_REASON && status !== null) return leaderlessReason(status, isUp);
-  return notReady ?? null;
+/** Corrects the votes on a node without a leader, whose own membership may be old. */
+function withNewestVotes(
+  members: MemberStatus["members"],
+  status: CoreStatus,
+  views: MembersViews,
+): MemberStatus["members"] {
+  const voters = voterIds(newestMembership(status, views));
+  return members.map((member) => ({ ...member, voter: voters.includes(member.id) }));
 }
 
 /** Raft status. Monotonic times are converted to durations, because they are local to the process. */

@@ -16,6 +16,7 @@ import {
 } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
+import { isLagKnown } from "../../cluster/peer-lag.ts";
 import { withCauses } from "./causes.ts";
 import { instanceHealthOf } from "./instance-health.ts";
 import { limitProblems } from "./limit-problems.ts";
@@ -84,7 +85,7 @@ function replicationProblems({ id, name: node }: Member, { isUp, raft }: Cluster
     return [{ type: "lostData", node, title: "The member has lost log entries that it had acknowledged", advice }];
   }
   const lag = raft.lastIndex - progress.match;
-  if (lag <= LAG_ENTRIES_MAX) return [];
+  if (lag <= LAG_ENTRIES_MAX || !isLagKnown(progress)) return [];
   const advice = "If it does not catch up, check its disk and its network.";
   return [{ type: "lag", node, title: `The member is ${lag} log entries behind the leader`, advice }];
 }

@@ -150,3 +150,14 @@ test.each([
     expect.stringMatching(text),
   ]);
 });
+
+test("a member that has not yet answered a new leader does not lag by the whole log", () => {
+  const typesWith = (state: "probe" | "snapshot") =>
+    typesOf(
+      clusterProblems({
+        ...HEALTHY,
+        raft: { ...RAFT, lastIndex: 50_000, progress: [{ ...PROGRESS, match: 0, state }] },
+      }),
+    );
+  expect([typesWith("probe"), typesWith("snapshot")]).toEqual(["", "lag"]);
+});

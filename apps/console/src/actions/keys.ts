@@ -5,9 +5,15 @@ import { commandLine, countText, putCommand } from "@dister/model/text";
 import { LIMITS } from "@dister/types";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
+import { keyBatches } from "../model/key-batches.ts";
 import { type Action, MESSAGE_FIELD } from "./action.ts";
 
 type Content = Pick<KvRecord, "key" | "value" | "flags">;
+
+/** Returns the reason why the token cannot save a key, or any key. Saving compares the key first, which needs `kv:read`. */
+export function saveDenial(key?: string): string | undefined {
+  return denied("kv:write", key) ?? denied("kv:read", key);
+}
 
 /**
  * Writes a draft to its key. @throws DisterError `DISTER_ERR_CONFLICT` if the key has changed since the draft's `base` was read.
@@ -52,7 +58,7 @@ export function deleteKey({ key, modifyIndex }: KvRecord): Action {
   };
 }
 
-/** Counts the keys of a folder, and returns the action that deletes exactly those keys in one write. */
+/** Counts the keys of a folder, and returns the action that deletes exactly those keys, in one write if their names fit. */
 export async function deleteFolder(prefix: string): Promise<Action> {
   const command = commandLine("kv rm", { prefix });
   const keys: string[] = [];
@@ -62,14 +68,23 @@ export async function deleteFolder(prefix: string): Promise<Action> {
     keys.push(key);
   }
   if (keys.length === 0) throw new Error("The folder has no keys.");
+  const batches = keyBatches(keys);
   return {
     verb: "Delete",
     title: `Delete ${countText(keys.length, "key")} in ${prefix}?`,
     effect: "This includes all subfolders. Keys that are created from now on remain.",
     disabledReason: undefined,
     isDestructive: true,
+    warning: () =>
+      batches.length > 1
+        ? `The names are too long for one write, so this takes ${batches.length}. If one fails, a part of the keys remains.`
+        : undefined,
     command: () => command,
-    run: () => client.kv.delete(keys).then(({ changed }) => `Deleted ${countText(changed, "key")}`),
+    async run() {
+      let count = 0;
+      for (const batch of batches) count += (await client.kv.delete(batch)).changed;
+      return `Deleted ${countText(count, "key")}`;
+    },
   };
 }
 

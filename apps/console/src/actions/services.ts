@@ -1,13 +1,13 @@
-import type { Instance, Service, ServiceDefinition } from "@dister/client";
+import type { Instance, Service } from "@dister/client";
 import { withoutField } from "@dister/client/internal";
 import { isSupervised } from "@dister/deploy/internal/browser";
-import { parseJsonFile } from "@dister/model/json";
 import { hasConsulWeight } from "@dister/model/services";
-import { commandLine, countText, printCommand } from "@dister/model/text";
+import { commandLine, countText } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
-import { client, denied, prefixes, wholeNames } from "../live/session.ts";
+import { client, denied } from "../live/session.ts";
 import { isInUse } from "../model/services.ts";
-import type { Action } from "./action.ts";
+import { type Action, numberOf } from "./action.ts";
+import { registerJson } from "./registration.ts";
 
 /** Returns the action that drains an instance, or resumes it if it is draining or in maintenance. */
 export function toggleDrain({ name, instances }: Service, { id, state }: Instance): Action {
@@ -30,29 +30,6 @@ export function toggleDrain({ name, instances }: Service, { id, state }: Instanc
   };
 }
 
-export function register(service?: Service): Action {
-  const name = service?.name ?? proposedName();
-  const example = { name, instances: [{ host: "127.0.0.1", port: 8080, checks: [{ type: "tcp" }] }] };
-  return {
-    verb: "Register",
-    title: "Register instances",
-    effect: "Adds these instances, or replaces those with the same id. All others remain.",
-    disabledReason: denied("service:write", service?.name),
-    fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
-    command: ([json = ""]) => `${printCommand(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
-    async run([json = ""]) {
-      const { changed } = await client.services.register(parseJsonFile(json, "the definition") as ServiceDefinition);
-      return `Registered ${countText(changed, "instance")}`;
-    },
-  };
-}
-
-/** Returns the name of a service that the token can register. */
-function proposedName(): string {
-  const [prefix] = prefixes("service:write");
-  return prefix === undefined ? (wholeNames("service:write")[0] ?? "web") : `${prefix}web`;
-}
-
 /** Returns the reason why the weight of an instance cannot be changed here, or undefined if it can. */
 export function weightDenial({ name }: Service, instance: Instance): string | undefined {
   return denied("service:write", name) ?? (isSupervised(instance) ? "Use dister run --weight." : undefined);
@@ -66,17 +43,18 @@ export async function changeWeight(service: Service, id: string): Promise<Action
   const { name } = service;
   const shown = await readInstance(name, id);
   const isConsul = hasConsulWeight(shown);
-  // What is not a number is sent as it was typed, so that the node refuses it.
-  const definition = (old: Instance, typed = "") =>
-    JSON.stringify({ name, instances: [{ ...old, weight: /^\d+$/.test(typed.trim()) ? Number(typed) : typed }] });
-  const registration = register(service);
+  const definition = (old: Instance, typed?: string) =>
+    JSON.stringify({ name, instances: [{ ...old, weight: numberOf(typed) }] });
+  const registration = registerJson(service);
   const unit = isConsul ? " This instance has Consul's unit, in which 1 counts as 100." : "";
   return {
     verb: "Change weight",
     title: `Change the weight of ${id}?`,
     effect: `An instance with the weight 0 is never chosen. The weight lasts until the instance is registered again.${unit}`,
     disabledReason: weightDenial(service, shown),
-    fields: [{ label: isConsul ? "Weight in Consul's unit" : "Weight", initial: String(shown.weight) }],
+    fields: [
+      { label: isConsul ? "Weight in Consul's unit" : "Weight", names: ["weight"], initial: String(shown.weight) },
+    ],
     command: ([weight]) => registration.command([definition(shown, weight)]),
     async run([weight]) {
       // The write has the revision of the read, so an attempt fails only because another writer has succeeded.

@@ -18,14 +18,20 @@ export function createToken(): Action {
       "Rules are kv:read, kv:write, service:read, service:write, and agent with an optional name, which is a prefix if it ends in * / . : - or _; checks, observe, operate, and admin.",
     disabledReason: denied("admin") ?? (caller.value?.id ? undefined : "Needs a token: run dister token bootstrap"),
     fields: [
-      { label: "Name" },
-      { label: "Rules, one per line", isMultiline: true },
-      { label: "Days until it expires (optional)", isOptional: true },
+      { label: "Name", names: ["name"] },
+      { label: "Rules, one per line", names: ["rules"], placeholder: "kv:read shop/\nservice:read", isMultiline: true },
+      {
+        label: "Days until it expires (optional)",
+        names: ["ttlMs"],
+        advice: "Enter a number above 0 and up to 3650, or nothing for a token that never expires.",
+        placeholder: "90",
+        isOptional: true,
+      },
     ],
     command: ([name = "", rules, days]) =>
-      commandLine("token create", { ttl: days ? `${days}d` : undefined }, name, ...rulesOf(rules)),
+      commandLine("token create", { ttl: days ? `${days.trim()}d` : undefined }, name, ...rulesOf(rules)),
     run: ([name = "", rules, days]) =>
-      client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttlMs: Number(days) * DAY_MS }) }),
+      client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttlMs: Math.round(Number(days) * DAY_MS) }) }),
   };
 }
 

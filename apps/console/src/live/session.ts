@@ -55,19 +55,29 @@ export const denied = (right: Right, name?: string) => missingRight(caller.value
 export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ?? [], right);
 export const wholeNames = (right: Right) => grantedNames(caller.value?.rules ?? [], right);
 
+/** Reads whether the node is ready, and which leader it follows. Rejects if the node is unreachable or rejects this page. */
+export async function refreshHealth(): Promise<HealthReport> {
+  const report = await client.health({ timeoutMs: 5_000 });
+  const shown = health.peek();
+  // The whole page is rendered again when `health` changes.
+  if (report.ready !== shown?.ready || report.leader !== shown.leader || report.reason !== shown.reason)
+    health.value = report;
+  return report;
+}
+
 /** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or rejects this page. */
 export async function refreshSession(): Promise<void> {
   // Skip the refresh during sign-in. Failed watches still trigger it, and a request without a token would overwrite the reason
   // for the rejection.
   if (tokenPrompt.value !== undefined) return;
   if (isFromCommand && token === "") return promptForToken();
-  health.value = await client.health({ timeoutMs: 5_000 });
+  const { ready } = await refreshHealth();
   try {
     const self = await readCaller({ timeoutMs: 5_000 });
     if (JSON.stringify(self) !== JSON.stringify(caller.value)) caller.value = self;
   } catch (error) {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return promptForToken(token && error.message);
-    if (health.value.ready || isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
+    if (ready || isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
     // A client node without a server cannot report the rules, but may have cached data. Assume all rights; the node denies what
     // is not allowed.
     caller.value ??= { id: null, name: ANONYMOUS, rules: RIGHTS };

@@ -12,8 +12,8 @@ import { useChanges } from "./use-watches.ts";
 
 export type Cluster = ReturnType<typeof useCluster>;
 
-/** The pages that refresh the node's status often, because they show figures that change all the time and cannot be watched. */
-const MEASURING_PAGES = ["members", "usage"];
+/** The pages that refresh the node's status often, because they show members and figures, which cannot be watched. */
+const MEASURING_PAGES = ["", "members", "usage"];
 
 /**
  * Returns the data that all pages of the console share (services, applications with their latest rollouts, the node's status,
@@ -29,6 +29,7 @@ export function useCluster() {
   const everyMs = MEASURING_PAGES.includes(route.value.page) || !health.value?.ready ? REFRESH_MS : RARE_REFRESH_MS;
   const status = useRead<Status>(() => (canObserve ? client.status() : undefined), [], everyMs);
   useChanges(canObserve ? [{ members: true }] : [], status.refresh);
+  useEffect(status.refresh, [health.value?.leader]);
   const watched = useMemo(() => watchedProblems(data ?? []), [data]);
   // Read the list again when a watch shows that it has changed, so that the problem of a service appears at once.
   useEffect(status.refresh, [watched.map(({ title }) => title).join()]);

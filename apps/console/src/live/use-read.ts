@@ -8,6 +8,8 @@ export const RARE_REFRESH_MS = 10_000;
 export interface Reading<T> {
   /** The last successful result. It is kept when a later read fails. */
   readonly data?: T | undefined;
+  /** When `data` was read, in ISO 8601. */
+  readonly time?: string | undefined;
   readonly error?: Error | undefined;
 }
 
@@ -41,9 +43,9 @@ function readerOf<T>(read: () => Promise<T> | undefined) {
     for (isReading = true; isOutdated;) {
       isOutdated = false;
       try {
-        reading.value = { data: await read() };
+        reading.value = { data: await read(), time: new Date().toISOString() };
       } catch (error) {
-        reading.value = { data: reading.peek().data, error: error as Error };
+        reading.value = { ...reading.peek(), error: error as Error };
       }
     }
     isReading = false;

@@ -1,5 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { hasConsulWeight, weightOf } from "@dister/model/services";
+import type { BalanceCandidate, BalanceExplanation } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 
 /** The states of instances, most urgent first. */
@@ -55,6 +56,15 @@ export function isInUse({ inUse, weight }: Instance): boolean {
 
 export function weightText(instance: Instance): string {
   return `${weightOf(instance)}${hasConsulWeight(instance) ? ` (${instance.weight} in Consul's unit)` : ""}`;
+}
+
+/** Returns the part of all requests that an instance gets, from 0 to 1. With the policy `hash`, it is the part of all keys. */
+export function shareOf(
+  { chosen, effectiveWeight }: Pick<BalanceCandidate, "chosen" | "effectiveWeight">,
+  { policy, totalWeight }: Pick<BalanceExplanation, "policy" | "totalWeight">,
+): number {
+  if (policy === "first") return chosen === 1 ? 1 : 0;
+  return totalWeight === 0 ? 0 : effectiveWeight / totalWeight;
 }
 
 export function addressOf(instance: Instance): string {

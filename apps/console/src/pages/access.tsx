@@ -6,7 +6,7 @@ import { useRead } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Search, UNFILTERED_ROWS_MAX } from "../parts/filters.tsx";
-import { Ago, Badge, Tags } from "../parts/labels.tsx";
+import { Ago, Badge, nowMs, ReadAgo, Tags } from "../parts/labels.tsx";
 import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
@@ -17,6 +17,15 @@ export function AccessPage() {
   const [tokens, roles = []] = access.data ?? [];
   const { token: search = "" } = route.value.query;
   const hasSearch = (tokens?.length ?? 0) > UNFILTERED_ROWS_MAX || search !== "";
+  const tools = !denial && (
+    <>
+      {hasSearch && <Search label="Search tokens" name="token" />}
+      <ReadAgo time={access.time} />
+      <button type="button" onClick={access.refresh}>
+        Refresh
+      </button>
+    </>
+  );
   return (
     <Page
       title="Tokens and audit"
@@ -27,7 +36,7 @@ export function AccessPage() {
       }
       tools={<ActionButton action={createToken()} />}
     >
-      <Card title="Tokens" note={tokens?.length} tools={hasSearch && <Search label="Search tokens" name="token" />}>
+      <Card title="Tokens" note={tokens?.length} tools={tools}>
         <Loaded from={access} denial={denial}>
           {([all]) => <Tokens all={all} search={search} />}
         </Loaded>
@@ -62,10 +71,19 @@ function Tokens({ all, search }: { all: readonly TokenView[]; search: string }) 
           (token) => <Tags tags={[...token.roles.map((role) => `role ${role}`), ...token.rules.toSorted()]} />,
           "broad",
         ],
-        ["Expires", ({ expires }) => expires?.slice(0, 10) ?? "never"],
+        ["Expires", ({ expires }) => <Expiry time={expires} />],
         ["Action", (token) => <ActionButton action={revokeToken(token)} />, "actions"],
       ]}
     />
+  );
+}
+
+function Expiry({ time }: { time: string | null | undefined }) {
+  if (!time) return <>never</>;
+  return (
+    <span title={new Date(time).toLocaleString()}>
+      {Date.parse(time) <= nowMs.value ? "expired" : time.slice(0, 10)}
+    </span>
   );
 }
 
@@ -82,6 +100,7 @@ function Audit({ tokens }: { tokens: readonly TokenView[] }) {
   const tools = (
     <>
       <Search label="Search records" />
+      <ReadAgo time={audit.time} />
       <button type="button" onClick={audit.refresh}>
         Refresh
       </button>
@@ -95,7 +114,7 @@ function Audit({ tokens }: { tokens: readonly TokenView[] }) {
             label="Audit trail"
             isWide
             rows={records.filter(matches)}
-            empty="No records."
+            empty={records.length > 0 ? "No record matches." : "No records."}
             columns={[
               ["Time", ({ time }) => <Ago time={time} />, "narrow"],
               ["Token", (record) => visible(nameOf(record))],

@@ -6,8 +6,9 @@ import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";
 import { useRead } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
+import { shareOf } from "../model/services.ts";
 import { Choice, Search } from "../parts/filters.tsx";
-import { Badge } from "../parts/labels.tsx";
+import { Badge, ReadAgo } from "../parts/labels.tsx";
 import { Card, Loaded } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
@@ -24,7 +25,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
   const explanation = useRead(() => client.explainBalance(name, options), [name, policy, key]);
   const states =
     instances.length <= FOLLOWED_INSTANCES_MAX &&
-    instances.map((one) => [one.id, one.state, one.inUse, weightOf(one)].join()).join();
+    instances.map((one) => [one.id, one.state, one.inUse, one.zone, weightOf(one)].join()).join();
   useEffect(() => {
     if (explanation.data || explanation.error) explanation.refresh();
   }, [states]);
@@ -32,6 +33,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
     <>
       {policy === "hash" && <Search name="key" label="Key (default: example)" />}
       <Choice name="policy" unset="weighted" options={BALANCE_POLICIES.slice(1)} />
+      <ReadAgo time={explanation.time} />
       <button type="button" onClick={explanation.refresh}>
         Choose again
       </button>
@@ -49,8 +51,8 @@ export function Balancing({ service: { name, instances } }: { service: Service }
               columns={[
                 ["Instance", ({ id }) => visible(id)],
                 [
-                  "Share",
-                  ({ effectiveWeight }) => `${numberText((100 * effectiveWeight) / (totalWeight || 1))} %`,
+                  policy === "hash" ? "Keys" : "Share",
+                  (candidate) => `${numberText(100 * shareOf(candidate, { policy, totalWeight }))} %`,
                   "number",
                 ],
                 [

@@ -2,7 +2,7 @@ import { countText } from "@dister/model/text";
 import { CLIENT_NAME, client } from "../live/session.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
-import { Badge } from "../parts/labels.tsx";
+import { Badge, ReadAgo } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
@@ -10,7 +10,11 @@ import { Table } from "../parts/table.tsx";
 export function Callers({ name }: { name: string }) {
   const list = useRead(() => client.subscribers({ service: name }), [name], RARE_REFRESH_MS);
   return (
-    <Card title="Callers" note={list.data?.omitted ? `without ${countText(list.data.omitted, "other")}` : ""}>
+    <Card
+      title="Callers"
+      note={list.data?.omitted ? `without ${countText(list.data.omitted, "other")}` : ""}
+      tools={<ReadAgo time={list.time} />}
+    >
       <Loaded from={list}>
         {({ subscribers, unreachable }) => (
           <>

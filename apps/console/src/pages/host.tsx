@@ -1,4 +1,5 @@
 import { countText, numberText, problemText } from "@dister/model/text";
+import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
@@ -7,7 +8,7 @@ import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
 import { hostsOf, hostTitle, type Placed } from "../model/hosts.ts";
 import { isInUse, rankOf, reasonOf, stateOf } from "../model/services.ts";
-import { Ago, Badge } from "../parts/labels.tsx";
+import { Ago, Badge, ReadAgo } from "../parts/labels.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
@@ -24,13 +25,14 @@ export function HostPage({ services, status }: Cluster) {
   const rows = host.instances.toSorted((a, b) => rankOf(a.instance) - rankOf(b.instance));
   const names = new Set(rows.filter(({ instance }) => instance.state !== "passing").map(({ service }) => service.name));
   const reasons = useRead(() => readReasons(names), [[...names].join("/")], RARE_REFRESH_MS);
+  useEffect(reasons.refresh, [rows.map(({ instance }) => instance.state).join()]);
   const reason = ({ service, instance }: Placed) => visible(reasons.data?.get(`${service.name}/${instance.id}`) ?? "");
   const href = ({ service, instance }: Placed) => hrefOf(`services/${service.name}`, { instance: instance.id });
   const problems = status.data?.nodeProblems.filter(({ node }) => node === (machine?.name ?? address));
   const inUseCount = rows.filter(({ instance }) => isInUse(instance)).length;
   const note = `${numberText(inUseCount)} of ${countText(rows.length, "instance")} in use`;
   return (
-    <Page title={hostTitle(host)} note={note}>
+    <Page title={hostTitle(host)} note={note} tools={names.size > 0 && <ReadAgo time={reasons.time} />}>
       {problems?.map((problem) => (
         <Notice key={problem.title} text={`${problem.title}. ${problemText(problem)}`} />
       ))}

@@ -13,7 +13,7 @@ import { ActionButton, GuardedButton } from "../parts/action-dialog.tsx";
 import { Code } from "../parts/code.tsx";
 import { Concealed } from "../parts/concealed.tsx";
 import { Diff } from "../parts/editor.tsx";
-import { Ago, Badge, Tags } from "../parts/labels.tsx";
+import { Ago, Badge, ReadAgo, Tags } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
@@ -90,7 +90,11 @@ function Subscribers({ name }: { name: string }) {
   const rows = subscribers.filter((one) => one.name !== CLIENT_NAME);
   const isEmpty = list.data && rows.length === 0;
   return (
-    <Card title="Subscribers" note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}>
+    <Card
+      title="Subscribers"
+      note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}
+      tools={<ReadAgo time={list.time} />}
+    >
       <Notice
         level="warning"
         text={

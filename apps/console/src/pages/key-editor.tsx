@@ -2,10 +2,11 @@ import type { Value } from "@dister/client";
 import { fromBase64 } from "@dister/model/text";
 import { isDisterError, LIMITS } from "@dister/types";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { save, saveCommand } from "../actions/keys.ts";
+import { save, saveCommand, saveDenial } from "../actions/keys.ts";
 import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft } from "../live/drafts.ts";
 import { setQuery } from "../live/route.ts";
 import { client } from "../live/session.ts";
+import { formError } from "../model/form-errors.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat, FORMATS, type Format } from "../model/formats.ts";
 import { displayText, editableText, isJson } from "../model/value.ts";
@@ -13,6 +14,12 @@ import { reportDone } from "../parts/action-dialog.tsx";
 import { Copyable } from "../parts/code.tsx";
 import { Diff, Editor, type EditorLibrary, useEditorLibrary } from "../parts/editor.tsx";
 import { Loaded, Notice } from "../parts/layout.tsx";
+
+const FIELDS = [
+  { label: "Key", names: ["key"] },
+  { label: "Value", names: ["value", "body"] },
+  { label: "Message", names: ["message"] },
+];
 
 /**
  * Shows the dialog of the open draft, and for each other unsaved draft, a notice from which the user can continue or discard it.
@@ -94,6 +101,8 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
   const format = formatOf(draft);
   const review = (event: Event): void => {
     event.preventDefault();
+    const denial = saveDenial(key);
+    if (denial) return setFault(denial);
     try {
       if (isBytes) fromBase64(text);
       setReview(true);
@@ -101,7 +110,10 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
       setFault("Invalid base64");
     }
   };
-  const rename = (key: string): void => changeDraft(name, { key, base: null, hasConflict: false });
+  const rename = (renamed: string): void => {
+    if (fault === saveDenial(key)) setFault(undefined);
+    changeDraft(name, { key: renamed, base: null, hasConflict: false });
+  };
   const indent = (): void => changeDraft(name, { text: displayText(text) });
   return (
     <form ref={form} class="stack" hidden={isHidden} onSubmit={review}>
@@ -168,11 +180,15 @@ function Conflict({ name, draft }: { name: string; draft: Draft }) {
   const kept = "Nothing was written, and your edit is below.";
   if (base === null) return <Notice text={`This key was deleted meanwhile. ${kept} Saving creates the key again.`} />;
   const { author = "Another writer", version, message, value } = base;
+  const cause =
+    initial === undefined
+      ? `The key ${key} already exists. Choose another name, or replace its value.`
+      : `${author} has saved version ${version}${message ? ` (“${message}”)` : ""}.`;
   const adopt = (): void => changeDraft(name, { text: editableText(value), initial: value, hasConflict: false });
   return (
     <>
-      <Notice text={`${author} has saved version ${version}${message ? ` (“${message}”)` : ""}. ${kept}`} />
-      <h3>Their change</h3>
+      <Notice text={`${cause} ${kept}`} />
+      <h3>{initial === undefined ? "Its value" : "Their change"}</h3>
       <Diff name={key} before={initial} after={value} />
       {!isMergeable(draft) && (
         <div class="row between">
@@ -209,7 +225,7 @@ function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
     event.preventDefault();
     if (isRunning) return;
     setProgress({ isRunning: true });
-    write().catch((thrown: Error) => setProgress({ error: thrown.message }));
+    write().catch((thrown: Error) => setProgress({ error: formError(thrown, FIELDS).text }));
   };
   return (
     <form class="stack" onSubmit={submit}>

@@ -12,7 +12,7 @@ import { visible } from "../model/format.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Choice, Search, UNFILTERED_ROWS_MAX } from "../parts/filters.tsx";
 import { Badge, Tags } from "../parts/labels.tsx";
-import { Card } from "../parts/layout.tsx";
+import { Card, ReadError } from "../parts/layout.tsx";
 import { PageLinks } from "../parts/page-links.tsx";
 import { Table } from "../parts/table.tsx";
 import { hasZone } from "../parts/zone-counts.tsx";
@@ -39,6 +39,7 @@ export function Machines() {
   const count = hasFilters && data ? `${numberText(data.total)}, ` : "";
   return (
     <Card title="Machines" note={`${count}with the instances in use of each service`} tools={tools}>
+      {data && <ReadError data={data} error={error} />}
       <Table
         key={after}
         label="Machines"
@@ -93,6 +94,7 @@ export function ClientNodes({ server, count }: { server: string; count: number }
   const problems = ["Problems", (row: (typeof rows)[number]) => <Tags tags={row.problems} />] as const;
   return (
     <Card title="Client nodes" note={`${total}that follow ${server}`} tools={tools}>
+      {data && <ReadError data={data} error={error} />}
       <Table
         key={after}
         label="Client nodes"

@@ -2,12 +2,13 @@ import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { processOfService } from "@dister/model/deploys";
 import { countText, durationText, numberText } from "@dister/model/text";
 import { useEffect, useRef } from "preact/hooks";
-import { register, removeService } from "../actions/services.ts";
+import { register } from "../actions/registration.ts";
+import { removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
-import { useRead } from "../live/use-read.ts";
+import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
@@ -16,8 +17,8 @@ import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
 import { InstanceFilters } from "../parts/filters.tsx";
-import { Badge, Tags } from "../parts/labels.tsx";
-import { Loaded, Notice, Page } from "../parts/layout.tsx";
+import { Badge, ReadAgo, Tags } from "../parts/labels.tsx";
+import { Card, Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 import { hasZone } from "../parts/zone-counts.tsx";
 import { BakeCard } from "./bake.tsx";
@@ -28,8 +29,12 @@ import { Processes } from "./processes.tsx";
 import { RolloutCard, Version } from "./rollout.tsx";
 import { ServiceHistory } from "./service-history.tsx";
 
-/** The results of checks are polled at this interval, because their outputs, latencies, and counts change without an event. */
-const CHECKS_REFRESH_MS = 30_000;
+/**
+ * The results of checks are polled, because they change without an event. Each reply lists all instances, so a service with more
+ * than `LIVE_CHECKS_INSTANCES_MAX` is read rarely, and its page says how old the results are.
+ */
+const LIVE_CHECKS_INSTANCES_MAX = 200;
+const RARE_CHECKS_REFRESH_MS = 30_000;
 /**
  * After an instance changes its state, the checks are read again with this delay per 1,000 instances, because each reply lists
  * all instances.
@@ -97,18 +102,27 @@ function Instances({ service, application, status }: InstancesProps) {
   const results = new Map(checks.data?.instances.map((one) => [one.id, one]));
   const rows = filterInstances(service, query);
   const isRegistry = !isManaged(application);
-  // The selection starts at the most urgent instance, and remains when the order changes.
-  const lastId = useRef<string | undefined>(undefined);
   // The page of an application opens the card of an instance unasked only if something is wrong with it.
   const usual = isRegistry ? rows[0] : rows.find((one) => !["passing", "starting"].includes(stateOf(one)));
-  const selected = rows.find(({ id }) => id === (query["instance"] ?? lastId.current)) ?? usual;
-  lastId.current = selected?.id;
+  const selectedId = useSelectedId(rows, usual);
+  const selected = instances.find(({ id }) => id === selectedId);
   return (
     <>
       <Notice level="warning" text={checks.error && `Check results cannot be refreshed: ${checks.error.message}`} />
       {isRegistry && <InstanceFilters instances={instances} />}
+      {instances.length > LIVE_CHECKS_INSTANCES_MAX && checks.time && (
+        <p>
+          <small class="muted">Check results were</small> <ReadAgo time={checks.time} />
+        </p>
+      )}
       <div class="card">
-        <InstanceTable name={name} application={application} rows={rows} results={results} selectedId={selected?.id} />
+        <InstanceTable
+          service={service}
+          application={application}
+          rows={rows}
+          results={results}
+          selectedId={selectedId}
+        />
       </div>
       {application && <Processes application={application} />}
       {application && <ServiceHistory application={application} />}
@@ -124,6 +138,11 @@ function Instances({ service, application, status }: InstancesProps) {
             />
           </Detail>
         )}
+        {!selected && selectedId !== undefined && (
+          <Card title={selectedId}>
+            <p class="empty">This instance is no longer registered.</p>
+          </Card>
+        )}
         {isRegistry && (
           <div class="stack">
             <Callers name={name} />
@@ -135,9 +154,23 @@ function Instances({ service, application, status }: InstancesProps) {
   );
 }
 
+/**
+ * Returns the id of the instance whose card is open: the one in the address, or else the `usual` one. Only the user changes it, by
+ * a click or by a filter. A change in the cluster does not, because the buttons of the card would then act on another instance.
+ */
+function useSelectedId(rows: readonly Instance[], usual: Instance | undefined): string | undefined {
+  const { instance, search, state, tag } = route.value.query;
+  const filter = JSON.stringify([search, state, tag]);
+  const last = useRef<{ id: string | undefined; filter: string }>({ id: undefined, filter });
+  const isFilteredOut = last.current.filter !== filter && !rows.some(({ id }) => id === last.current.id);
+  last.current = { id: instance ?? (isFilteredOut ? undefined : last.current.id) ?? usual?.id, filter };
+  return last.current.id;
+}
+
 /** Reads the results of a service's checks, and reads them again whenever an instance changes its state. */
 function useChecks({ name, instances }: Service) {
-  const checks = useRead(() => client.services.checks(name), [name], CHECKS_REFRESH_MS);
+  const everyMs = instances.length > LIVE_CHECKS_INSTANCES_MAX ? RARE_CHECKS_REFRESH_MS : REFRESH_MS;
+  const checks = useRead(() => client.services.checks(name), [name], everyMs);
   const states = instances.map(({ id, state }) => `${id} ${state}`).join();
   const read = useRef({ states, isScheduled: false }).current;
   useEffect(() => {
@@ -155,20 +188,20 @@ function useChecks({ name, instances }: Service) {
 }
 
 interface InstanceTableProps {
-  name: string;
+  service: Service;
   application: WatchedApplication | undefined;
   rows: readonly Instance[];
   results: ReadonlyMap<string, InstanceChecks>;
   selectedId: string | undefined;
 }
 
-function InstanceTable({ name, application, rows, results, selectedId }: InstanceTableProps) {
+function InstanceTable({ service, application, rows, results, selectedId }: InstanceTableProps) {
   const link = ({ id }: Instance) => (
     <a href={hrefWith({ instance: id })} aria-current={id === selectedId}>
       {visible(id)}
     </a>
   );
-  const { type } = processOfService(name);
+  const { type } = processOfService(service.name);
   const reporting = application?.instances.filter((one) => one.type === type && one.report) ?? [];
   const reportingById = new Map(reporting.map((one) => [one.id, one]));
   const version = ({ id }: Instance) => {
@@ -182,7 +215,7 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
       label="Instances"
       rows={rows}
       idOf={({ id }) => id}
-      empty="No instances."
+      empty={service.instances.length > 0 ? "No instance matches." : "No instances."}
       columns={[
         ["Instance", link],
         ["State", (one) => <Badge state={stateOf(one)} />, "state"],

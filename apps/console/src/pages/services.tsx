@@ -1,6 +1,6 @@
 import type { Service } from "@dister/client";
 import { countText, numberText } from "@dister/model/text";
-import { register } from "../actions/services.ts";
+import { register } from "../actions/registration.ts";
 import { route } from "../live/route.ts";
 import { denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";

@@ -1,11 +1,13 @@
 import { signal } from "@preact/signals";
-import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Action, Field } from "../actions/action.ts";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Action } from "../actions/action.ts";
 import { actionCount } from "../live/use-read.ts";
+import { type FormError, formError } from "../model/form-errors.ts";
 import { visible } from "../model/format.ts";
 import { Copyable, Message } from "./code.tsx";
 import { Concealed } from "./concealed.tsx";
 import { Diff } from "./editor.tsx";
+import { Fields } from "./fields.tsx";
 import { Notice } from "./layout.tsx";
 
 const TOAST_MS = 8_000;
@@ -70,7 +72,7 @@ export function ActionOutlet() {
   }, [toast.value]);
   return (
     <>
-      {pending.value && <Confirmation action={pending.value} />}
+      {pending.value && <Confirmation key={pending.value.title} action={pending.value} />}
       <div role="status">
         {toast.value && (
           <p class="toast">
@@ -93,12 +95,14 @@ function close(): void {
 }
 
 function Confirmation({ action }: { action: Action }) {
-  const { fields = [] } = action;
+  const { fields = [], alternative } = action;
   const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState(fields.map(({ initial = "" }) => initial));
-  const [{ isRunning, error, secret }, setProgress] = useState<{ isRunning?: true; error?: string; secret?: string }>(
-    {},
-  );
+  const [{ isRunning, error, secret }, setProgress] = useState<{
+    isRunning?: true;
+    error?: FormError;
+    secret?: string;
+  }>({});
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const run = async (event: Event): Promise<void> => {
     event.preventDefault();
@@ -110,9 +114,9 @@ function Confirmation({ action }: { action: Action }) {
       if (typeof outcome !== "string") return setProgress({ secret: outcome.secret });
       dialog.current?.close();
     } catch (thrown) {
-      const { message } = thrown as Error;
-      if (dialog.current?.open) setProgress({ error: message });
-      else toast.value = message;
+      const error = formError(thrown as Error, fields);
+      if (dialog.current?.open) setProgress({ error });
+      else toast.value = error.text;
     }
   };
   return (
@@ -124,14 +128,7 @@ function Confirmation({ action }: { action: Action }) {
         ) : (
           <>
             <p class="muted">{visible(action.effect)}</p>
-            {fields.map((field, at) => (
-              <Input
-                key={field.label}
-                field={field}
-                value={values[at]!}
-                onChange={(value) => setValues(values.with(at, value))}
-              />
-            ))}
+            <Fields fields={fields} values={values} error={error} onChange={setValues} />
             {action.change && (
               <Concealed {...action.change}>
                 <Diff {...action.change} />
@@ -141,8 +138,13 @@ function Confirmation({ action }: { action: Action }) {
             <Copyable label="On the command line" text={action.command(values)} />
           </>
         )}
-        <Notice text={error} />
         <div class="row end">
+          <Notice text={error?.text} />
+          {alternative && (
+            <button type="button" onClick={() => (pending.value = alternative.action(values))}>
+              {alternative.label}
+            </button>
+          )}
           <button type="button" autofocus={fields.length === 0} onClick={() => dialog.current?.close()}>
             {secret || isRunning ? "Close" : "Cancel"}
           </button>
@@ -154,16 +156,5 @@ function Confirmation({ action }: { action: Action }) {
         </div>
       </form>
     </dialog>
-  );
-}
-
-function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {
-  const onInput = (event: Event): void => onChange((event.target as HTMLInputElement).value);
-  const props = { id: useId(), value, onInput, required: !field.isOptional, spellcheck: false };
-  return (
-    <label for={props.id}>
-      {field.label}
-      {field.isMultiline ? <textarea rows={8} {...props} /> : <input {...props} />}
-    </label>
   );
 }

@@ -1,9 +1,10 @@
 import type { Instance } from "@dister/client";
+import { useId } from "preact/hooks";
 import { route, setQuery } from "../live/route.ts";
 import { visible } from "../model/format.ts";
 import { STATES, tagsOf } from "../model/services.ts";
 
-/** The maximum number of options in a drop-down list. The user can find the others with the search field. */
+/** The maximum number of options in a drop-down list. More tags than this get a field that suggests them as the user types. */
 const OPTIONS_MAX = 200;
 
 /** A table with more rows than this does not fit on the screen, and gets a search field. */
@@ -17,10 +18,13 @@ export function Search({
   label,
   name = "search",
   cursor = "after",
+  list,
 }: {
   label: string;
   name?: string;
   cursor?: string;
+  /** The id of a `datalist` with suggestions. */
+  list?: string;
 }) {
   return (
     <input
@@ -28,6 +32,7 @@ export function Search({
       aria-label={label}
       aria-keyshortcuts="/"
       placeholder={label}
+      list={list}
       spellcheck={false}
       value={route.value.query[name] ?? ""}
       onInput={({ currentTarget }) => setQuery({ [name]: currentTarget.value, [cursor]: "" })}
@@ -37,14 +42,17 @@ export function Search({
 
 /** A drop-down list whose choice is stored in a query parameter of the page's address. */
 export function Choice({ name, unset, options }: { name: string; unset: string; options: readonly string[] }) {
+  const chosen = route.value.query[name] ?? "";
+  // The choice still filters when its option is gone, so the list must still show it.
+  const shown = chosen === "" || options.includes(chosen) ? options : [chosen, ...options];
   return (
     <select
       aria-label={name}
-      value={route.value.query[name] ?? ""}
+      value={chosen}
       onChange={({ currentTarget }) => setQuery({ [name]: currentTarget.value, after: "" })}
     >
       <option value="">{unset}</option>
-      {options.slice(0, OPTIONS_MAX).map((one) => (
+      {shown.map((one) => (
         <option key={one} value={one}>
           {visible(one)}
         </option>
@@ -58,7 +66,24 @@ export function InstanceFilters({ instances }: { instances: readonly Instance[] 
     <div class="row">
       <Search label="Search by name, address, or tag" />
       <Choice name="state" unset="All states" options={STATES} />
-      <Choice name="tag" unset="All tags" options={tagsOf(instances)} />
+      <TagFilter tags={tagsOf(instances)} />
     </div>
+  );
+}
+
+function TagFilter({ tags }: { tags: readonly string[] }) {
+  const list = useId();
+  if (tags.length <= OPTIONS_MAX) return <Choice name="tag" unset="All tags" options={tags} />;
+  const typed = route.value.query["tag"] ?? "";
+  const suggested = tags.filter((tag) => tag.includes(typed)).slice(0, OPTIONS_MAX);
+  return (
+    <>
+      <Search name="tag" label="Tag" list={list} />
+      <datalist id={list}>
+        {suggested.map((tag) => (
+          <option key={tag} value={tag} />
+        ))}
+      </datalist>
+    </>
   );
 }

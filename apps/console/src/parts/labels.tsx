@@ -33,6 +33,16 @@ export function Tags({ tags = [] }: { tags: readonly string[] | undefined }) {
   );
 }
 
+/** The age of data that is neither watched nor read every few seconds, and that the badge "Live" therefore does not cover. */
+export function ReadAgo({ time }: { time: string | undefined }) {
+  if (time === undefined) return null;
+  return (
+    <small class="muted">
+      read <Ago time={time} />
+    </small>
+  );
+}
+
 export function Ago({ time }: { time: string | undefined }) {
   if (time === undefined) return null;
   // The text is updated while the page is open, so fractions of a second would only flicker.

@@ -66,14 +66,19 @@ export function Loaded<T>({
   children: (data: T) => ComponentChildren;
 }) {
   if (denial) return <p class="empty">{visible(denial)}.</p>;
-  // If older data is shown, hide an error about a lost connection, because the shell already reports it.
-  const isReported = data !== undefined && isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE");
   return (
     <>
-      <Notice text={!isReported && error?.message} />
+      <ReadError data={data} error={error} />
       {data === undefined ? !error && <p class="empty">Loading…</p> : children(data)}
     </>
   );
+}
+
+/** Says why a read has failed, so that nobody takes its older data for current. */
+export function ReadError({ data, error }: Reading<unknown>) {
+  // If older data is shown, hide an error about a lost connection, because the shell already reports it.
+  const isReported = data !== undefined && isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE");
+  return <Notice text={!isReported && error?.message} />;
 }
 
 /** A list of names and values. Entries without a value are omitted. */

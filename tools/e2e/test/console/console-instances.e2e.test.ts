@@ -138,6 +138,53 @@ describe.runIf(hasBrowser)("the console", () => {
     await page.getByLabel("Candidates").getByRole("row", { name: "consul 50 %" }).waitFor();
   });
 
+  test("gives all requests to one instance with the policy first", async () => {
+    await client.services.register({ name: "pair", instances: ["a", "b"].map((id) => ({ id, checks: [] })) });
+    await open(url, "#/services/pair?policy=first");
+    await page.getByLabel("Candidates").getByRole("row", { name: "a 100 %" }).waitFor();
+    await page.getByLabel("Candidates").getByRole("row", { name: "b 0 %" }).waitFor();
+  });
+
+  test("keeps the card of an instance that leaves the filter or the service", async () => {
+    await client.services.register({ name: "trio", instances: ["a", "b", "c"].map((id) => ({ id, checks: [] })) });
+    await open(url, "#/services/trio?state=passing");
+    const card = page.locator(".card", { has: page.getByRole("heading", { name: "a", exact: true }) });
+    await card.waitFor();
+    await client.services.setMode({ name: "trio", id: "a", mode: "draining" });
+    await card.getByRole("button", { name: "Resume" }).waitFor();
+    await client.services.removeInstances({ name: "trio", id: "a" });
+    await card.getByText("This instance is no longer registered").waitFor();
+    await page.getByRole("searchbox").fill("nothing");
+    await see("No instance matches");
+  });
+
+  test("shows a new check result of a drained instance without its slower timers", async () => {
+    const checks = [{ id: "alive", type: "ttl", ttlMs: 3_600_000 }] as const;
+    await client.services.register({ name: "out", instances: [{ id: "one", host: "127.0.0.1", port: 1, checks }] });
+    await client.services.setMode({ name: "out", id: "one", mode: "draining" });
+    await client.services.report({ name: "out", id: "one", output: "first result" });
+    await open(url, "#/services/out");
+    await page.addInitScript("const every = setInterval; setInterval = (run, ms) => (ms <= 2000 ? every(run, ms) : 0)");
+    await page.reload();
+    await see("first result");
+    await client.services.report({ name: "out", id: "one", status: "critical", output: "second result" });
+    await see("second result");
+  });
+
+  test("filters by any of 300 tags, shows a chosen tag that is gone, and dates the checks of a large service", async () => {
+    const instances = Array.from({ length: 300 }, (_, n) => ({ id: `i${n}`, tags: [`t${n + 100}`], checks: [] }));
+    await client.services.register({ name: "tagged", instances });
+    await open(url, "#/services/tagged");
+    await see(/Check results were read .* ago/);
+    await page.getByLabel("Tag", { exact: true }).fill("t39");
+    await page.locator("datalist [value=t399]").waitFor({ state: "attached" });
+    await page.getByLabel("Tag", { exact: true }).fill("t399");
+    await rows("i299").waitFor();
+    await client.services.replace({ name: "tagged", instances: instances.slice(0, 1) });
+    await see("No instance matches");
+    expect(await page.getByLabel("tag", { exact: true }).inputValue()).toBe("t399");
+  });
+
   test("says that an instance with the weight 0 is not in use", async () => {
     await client.services.register({
       name: "idle",

@@ -4,6 +4,7 @@ import { startCluster } from "./console-stage.mjs";
 import {
   act,
   button,
+  confirm,
   expectAccessible,
   follow,
   gone,
@@ -240,6 +241,22 @@ describe.runIf(hasBrowser)("the keys and locks of the console", () => {
     expect(await client.kv.get("currency")).toBe("EUR");
   });
 
+  test("list the deleted keys for a token with a prefix, and roll one back", async () => {
+    await client.kv.set({ "bin/lost": "precious", "bin/back": "", "bin/kept": "", hidden: "" });
+    await client.kv.delete(["bin/lost", "bin/back", "hidden"]);
+    await client.kv.set("bin/back", "");
+    const team = await client.tokens.create({ name: "bin", rules: ["kv:read bin/", "kv:write bin/"] });
+    await open(url, "#/keys", team.secret);
+    await button("Show deleted keys").click();
+    await expect.poll(() => page.getByLabel("Deleted keys").getByRole("link").allTextContents()).toEqual(["bin/lost"]);
+    await page.getByRole("searchbox").fill("bin/lost");
+    await follow("Open the history of bin/lost");
+    await expectAccessible();
+    await act("Roll back");
+    await see("No recently deleted key matches");
+    expect(await client.kv.get("bin/lost")).toBe("precious");
+  });
+
   test("show the subscribers of a key", async () => {
     for (const value of ["A=1", "A=2"]) await client.kv.set("web/env", value);
     const events = client.watch({ prefix: "web/" });
@@ -306,7 +323,111 @@ describe.runIf(hasBrowser)("the forms of the console", () => {
     const token = await client.tokens.create({ name: "registrar", rules: [rule] });
     await open(url, "#/services", token.secret);
     await button("Register").click();
-    expect(JSON.parse(await page.getByLabel("Definition").inputValue())).toMatchObject({ name });
+    expect(await page.getByRole("textbox", { name: "Service", exact: true }).inputValue()).toBe(name);
+  });
+
+  const field = (name: string) => page.locator("dialog").getByRole("textbox", { name });
+
+  /** Enters each wrong value in turn, and returns the errors. The node must refuse each, and the form must mark its field. */
+  async function errorsOf(wrong: readonly (readonly [label: string, value: string])[]): Promise<string[]> {
+    const errors: string[] = [];
+    for (const [label, value] of wrong) {
+      const right = await field(label).inputValue();
+      await field(label).fill(value);
+      await confirm();
+      await field(label).and(page.locator("[aria-invalid=true]:focus")).waitFor();
+      errors.push(await page.locator("dialog [role=alert]").innerText());
+      await field(label).fill(right);
+    }
+    return errors;
+  }
+
+  test("register an instance, and name each wrong field by its label", async () => {
+    await open(url, "#/services", secret);
+    await button("Register").click();
+    await field("Host").fill("127.0.0.1");
+    await field("Port").fill("1");
+    await page.getByLabel("Health check").selectOption("Send an HTTP request");
+    await field("Tags").fill("eu, v2");
+    const wrong = [
+      ["Service", "my shop"],
+      ["Host", "http://shop"],
+      ["Port", "99999"],
+      ["Path", "a b"],
+      ["Port", "http"],
+      ["Tags", "t".repeat(20_000)],
+    ] as const;
+    expect(await errorsOf(wrong)).toEqual(wrong.map(([label]) => expect.stringMatching(`^${label}: got `)));
+    await expectAccessible();
+    await confirm();
+    await see("Registered 1 instance");
+    expect((await client.services.get("web"))!.instances).toMatchObject([
+      { host: "127.0.0.1", port: 1, tags: ["eu", "v2"], checks: [{ type: "http" }] },
+    ]);
+    await follow("web");
+    await button("Change weight").click();
+    expect(await errorsOf([["Weight", "-1"]])).toEqual([expect.stringMatching(/^Weight: got "-1", expected a weight/)]);
+  });
+
+  test("continue a registration as JSON, and name the place of a mistake in it", async () => {
+    await open(url, "#/services", secret);
+    await button("Register").click();
+    await field("Host").fill("127.0.0.1");
+    await field("Port").fill("99999");
+    await click("Edit as JSON");
+    await field("Definition").waitFor();
+    await confirm();
+    await see('Instance 1, "port": got 99999');
+  });
+
+  test("name each wrong field of a token, and explain its expiry in days", async () => {
+    await open(url, "#/access", secret);
+    await button("Create token").click();
+    await field("Name").fill("expiring");
+    await field("Rules").fill("observe");
+    const wrong = [
+      ["Days", "0"],
+      ["Name", "my token"],
+      ["Days", "3651"],
+      ["Rules", "read"],
+      ["Days", "a week"],
+    ] as const;
+    const days = expect.stringMatching(/^Days until it expires: Enter a number above 0 and up to 3650/);
+    const [name, rules] = ["Name", "Rules"].map((label) => expect.stringMatching(`^${label}: got `));
+    expect(await errorsOf(wrong)).toEqual([days, name, days, rules, days]);
+    await field("Days").fill("3650");
+    await confirm();
+    await see(/^dister_/);
+  });
+
+  test("say that a new key already exists, or that its name is too long", async () => {
+    await client.kv.set("taken", "old");
+    await open(url, "#/keys", secret);
+    await button("Create key").click();
+    await page.getByLabel("Key", { exact: true }).fill("k".repeat(2_000));
+    await click("Review");
+    await click("Save");
+    await see(/^Key: /);
+    await click("Back");
+    await page.getByLabel("Key", { exact: true }).fill("taken");
+    await click("Review");
+    await click("Save");
+    await see("The key taken already exists");
+  });
+
+  test("let only a token that can also read create a key", async () => {
+    const writer = await client.tokens.create({ name: "writer", rules: ["kv:write"] });
+    await open(url, "#/keys", writer.secret);
+    expect(await button("Create key").getAttribute("title")).toBe("Needs the right kv:read");
+    const mixed = await client.tokens.create({ name: "mixed", rules: ["kv:write", "kv:read a/"] });
+    await button("Sign out").click();
+    await signIn(mixed.secret);
+    await see("Signed in as mixed");
+    await follow("Keys");
+    await button("Create key").click();
+    await page.getByLabel("Key", { exact: true }).fill("b/new");
+    await click("Review");
+    await see("Needs the right kv:read for b/new");
   });
 });
 
@@ -321,4 +442,15 @@ test.runIf(hasBrowser)("the console counts the keys of a folder, and deletes onl
   await click("Delete");
   await see("Deleted 10,000 keys");
   expect((await client.kv.page("old")).items.map(({ key }) => key)).toEqual(["old/late", "older"]);
+});
+
+test.runIf(hasBrowser)("the console deletes a folder whose names do not fit into one request", async () => {
+  const pairs = Array.from({ length: 4_500 }, (_, n) => [`long/${"k".repeat(1_000)}${n}`, ""] as const);
+  for (const part of [pairs.slice(0, 2_000), pairs.slice(2_000)]) await client.kv.set(part);
+  await open(url, "#/keys?prefix=long/", secret);
+  await button("Delete folder").click();
+  await see("too long for one write, so this takes 2");
+  await click("Delete");
+  await see("Deleted 4,500 keys");
+  expect((await client.kv.page("long/")).items).toEqual([]);
 });

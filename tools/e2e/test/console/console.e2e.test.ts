@@ -154,6 +154,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
   test("registers, filters, and removes services", async () => {
     await openAsAdmin("#/services");
     await button("Register").click();
+    await button("Edit as JSON").click();
     await page
       .getByLabel("Definition")
       .fill(
@@ -269,6 +270,23 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     expect(createHash("sha256").update(file.subarray(0, -32)).digest()).toEqual(file.subarray(-32));
     await act("Make leader");
     await see("Ended after");
+  });
+
+  test("follows a change of the leader without its slower timers, also at a client node", async () => {
+    await shop.start(3);
+    onTestFinished(() => shop.stop(3));
+    for (const node of [0, 3]) {
+      await openAsAdmin("", node);
+      await page.addInitScript(
+        "const every = setInterval; setInterval = (run, ms) => (ms < 2000 ? every(run, ms) : 0)",
+      );
+      await page.reload();
+      await see(/leader node\d/);
+      const { leader } = await shop.client.health();
+      const next = (await shop.client.status()).members.find(({ id }) => id !== leader)!;
+      await shop.client.transferLeadership(next.id);
+      await see(`leader ${next.name}`);
+    }
   });
 
   test("reports a lost connection, and then shows the missed changes", async () => {

@@ -1,0 +1,63 @@
+// The registration of instances: a form for one usual instance, and JSON for everything else.
+
+import type { Service, ServiceDefinition } from "@dister/client";
+import { parseJsonFile } from "@dister/model/json";
+import { countText, printCommand } from "@dister/model/text";
+import { client, denied, prefixes, wholeNames } from "../live/session.ts";
+import { type Action, type Field, numberOf } from "./action.ts";
+
+const CHECKS = { tcp: "Connect to the port", http: "Send an HTTP request", none: "None" };
+
+export function register(service?: Service): Action {
+  const json = registerJson(service);
+  return {
+    ...json,
+    title: "Register an instance",
+    effect: "Adds the instance with its address as its id. It replaces only an instance with that id.",
+    fields: instanceFields(service?.name ?? proposedName()),
+    alternative: { label: "Edit as JSON", action: (values) => registerJson(service, definitionOf(values)) },
+    command: (values) => json.command([definitionOf(values)]),
+    run: (values) => json.run([definitionOf(values)]),
+  };
+}
+
+export function registerJson(service: Service | undefined, initial = ""): Action {
+  return {
+    verb: "Register",
+    title: "Register instances",
+    effect: "Adds these instances, or replaces those with the same id. All others remain.",
+    disabledReason: denied("service:write", service?.name),
+    fields: [{ label: "Definition", names: [], initial, isMultiline: true }],
+    command: ([json = ""]) => `${printCommand(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
+    async run([json = ""]) {
+      const { changed } = await client.services.register(parseJsonFile(json, "the definition") as ServiceDefinition);
+      return `Registered ${countText(changed, "instance")}`;
+    },
+  };
+}
+
+function instanceFields(name: string): Field[] {
+  return [
+    { label: "Service", names: ["name"], initial: name },
+    { label: "Host", names: ["host"], placeholder: "10.0.0.7", isHalf: true },
+    { label: "Port", names: ["port"], placeholder: "8080", isHalf: true },
+    { label: "Health check", names: ["checks"], initial: CHECKS.tcp, choices: Object.values(CHECKS), isHalf: true },
+    { label: "Path", names: ["url"], initial: "/", isHalf: true, isHidden: (values) => values[3] !== CHECKS.http },
+    { label: "Tags, separated by commas (optional)", names: ["tags"], isOptional: true },
+  ];
+}
+
+/** Returns the JSON for the values of {@link instanceFields}. */
+function definitionOf(values: readonly string[]): string {
+  const [name, host, port, check, url, typedTags = ""] = values.map((value) => value.trim());
+  const tags = typedTags.split(/\s*,\s*/).filter(Boolean);
+  const checks = check === CHECKS.none ? [] : [check === CHECKS.http ? { type: "http", url } : { type: "tcp" }];
+  const instance = { host, port: numberOf(port), ...(tags.length > 0 && { tags }), checks };
+  return JSON.stringify({ name, instances: [instance] }, null, 2);
+}
+
+/** Returns the name of a service that the token can register. */
+function proposedName(): string {
+  const [prefix] = prefixes("service:write");
+  return prefix === undefined ? (wholeNames("service:write")[0] ?? "web") : `${prefix}web`;
+}

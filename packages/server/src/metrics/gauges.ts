@@ -2,8 +2,8 @@ import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
 import type { NodeProblem } from "@dister/types";
 import { type AccountUse, type OwnerUsage, RESOURCE_NAMES, type VoterCounts } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "@prometheus-io/client";
-import { isLagKnown } from "../cluster/peer-lag.ts";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
+import { isLagKnown } from "./peer-lag.ts";
 
 /** Source of the values that are read at each scrape. */
 export interface MetricsSource {

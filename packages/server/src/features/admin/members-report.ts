@@ -14,7 +14,7 @@ import type { NodeView } from "@dister/types/internal";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
-import { isLagKnown } from "../../cluster/peer-lag.ts";
+import { isLagKnown } from "../../metrics/peer-lag.ts";
 import type { LeaderView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { MembersViews } from "./leaderless.ts";

@@ -16,7 +16,7 @@ import {
 } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
-import { isLagKnown } from "../../cluster/peer-lag.ts";
+import { isLagKnown } from "../../metrics/peer-lag.ts";
 import { withCauses } from "./causes.ts";
 import { instanceHealthOf } from "./instance-health.ts";
 import { limitProblems } from "./limit-problems.ts";

@@ -20,7 +20,7 @@ import type { Platform } from "./connection/platform.ts";
 import { type ClientOptions, checkedName, surplusArgument } from "./connection/settings.ts";
 import { ReplyError } from "./connection/transport.ts";
 import { refusingSurplus } from "./last-argument.ts";
-import { type Namespace, namespaceMethods } from "./namespace.ts";
+import { type ConfigMethod, configMethods, type Namespace, namespaceMethods } from "./namespace.ts";
 import {
   type Balancer,
   type BalancerOptions,
@@ -211,7 +211,11 @@ export function connect(options: ClientOptions = {}, ...surplus: undefined[]): C
     httpAgent: (agent, options) => balanceAgent(core, tables, agent, options),
     balancer: (name, options) => openBalancer(core, tables, name, options),
   };
-  return Object.assign(apiClient(core), refusingSurplus(forApplications, PARAMETERS.application));
+  return Object.assign(
+    apiClient(core),
+    configMethods(core, ""),
+    refusingSurplus(forApplications, PARAMETERS.application),
+  );
 }
 
 /** The number of parameters of each method with options, except for the methods of a namespace. */
@@ -269,9 +273,9 @@ const PARAMETERS = {
 
 /** The methods with which an application registers itself, and calls other services. */
 type ApplicationMethod = "register" | "fetch" | "createFetch" | "httpAgent" | "balancer";
-export type ApiClient = Omit<Client, ApplicationMethod>;
+export type ApiClient = Omit<Client, ApplicationMethod | ConfigMethod>;
 
-/** Like {@link connect}, for a program that only calls the cluster. Its bundle then contains no balancer. */
+/** Like {@link connect}, for a program that only calls the cluster. Its bundle then contains no balancer, and no code of `config`. */
 export function connectToApi(options: ClientOptions): ApiClient {
   return apiClient(createCore(options, platformOf(options)));
 }

@@ -124,16 +124,30 @@ const PARAMETERS = {
     holder: 2,
     releaseLock: 2,
     locks: 1,
-    config: 3,
     watch: 2,
   },
+  config: { config: 3 },
 } as const;
 
-/** Creates the methods of a namespace. The client itself is the namespace with an empty prefix. */
-export function namespaceMethods(core: Core, namespace: string): Namespace {
+/** The methods that bring the code of `config` into a bundle. */
+export type ConfigMethod = "config" | "namespace";
+
+export function configMethods(core: Core, namespace: string): Pick<Namespace, ConfigMethod> {
+  const methods: Pick<Namespace, ConfigMethod> = {
+    config: async (key, schema, options) => openConfig(core, namespace + checkedName(key, "key"), schema, options),
+    namespace(prefix) {
+      const inner = absolutePrefix(prefix, namespace);
+      return { ...namespaceMethods(core, inner), ...configMethods(core, inner) };
+    },
+  };
+  return refusingSurplus(methods, PARAMETERS.config);
+}
+
+/** Creates the other methods of a namespace. The client itself is the namespace with an empty prefix. */
+export function namespaceMethods(core: Core, namespace: string): Omit<Namespace, ConfigMethod> {
   const { caller } = core;
-  const absolute = (name: string, field?: string): string => namespace + checkedName(name, field);
-  const methods: Namespace = {
+  const absolute = (name: string): string => namespace + checkedName(name);
+  const methods: Omit<Namespace, ConfigMethod> = {
     kv: refusingSurplus(new Kv(caller, namespace), PARAMETERS.kv),
     txn: (transaction, options) => runTransaction({ caller, namespace }, transaction, options),
     lock: async (name, options) => Object.assign(await lock(core, absolute(name), options), { name }),
@@ -150,9 +164,7 @@ export function namespaceMethods(core: Core, namespace: string): Namespace {
       const locks = await caller.call("lock.list", { query }, options, ["prefix", ...CALL_OPTIONS]);
       return locks.items.map((view) => ({ ...view, name: view.name.slice(namespace.length) }));
     },
-    config: async (key, schema, options) => openConfig(core, absolute(key, "key"), schema, options),
     watch: (watched, options) => watch(core, watched, options, namespace),
-    namespace: (prefix) => namespaceMethods(core, absolutePrefix(prefix, namespace)),
   };
   return refusingSurplus(methods, PARAMETERS.namespace);
 }

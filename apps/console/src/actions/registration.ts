@@ -9,31 +9,38 @@ import { type Action, type Field, numberOf } from "./action.ts";
 const CHECKS = { tcp: "Connect to the port", http: "Send an HTTP request", none: "None" };
 
 export function register(service?: Service): Action {
-  const json = registerJson(service);
   return {
-    ...json,
+    verb: "Register",
     title: "Register an instance",
     effect: "Adds the instance with its address as its id. It replaces only an instance with that id.",
+    disabledReason: denied("service:write", service?.name),
     fields: instanceFields(service?.name ?? proposedName()),
-    alternative: { label: "Edit as JSON", action: (values) => registerJson(service, definitionOf(values)) },
-    command: (values) => json.command([definitionOf(values)]),
-    run: (values) => json.run([definitionOf(values)]),
+    alternative: { label: "Edit as JSON", action: (values) => registerJson(definitionOf(values)) },
+    command: (values) => registerCommand(JSON.stringify(definitionOf(values))),
+    run: (values) => registerDefinition(definitionOf(values)),
   };
 }
 
-export function registerJson(service: Service | undefined, initial = ""): Action {
+function registerJson(initial: object): Action {
   return {
     verb: "Register",
     title: "Register instances",
     effect: "Adds these instances, or replaces those with the same id. All others remain.",
-    disabledReason: denied("service:write", service?.name),
-    fields: [{ label: "Definition", names: [], initial, isMultiline: true }],
-    command: ([json = ""]) => `${printCommand(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
-    async run([json = ""]) {
-      const { changed } = await client.services.register(parseJsonFile(json, "the definition") as ServiceDefinition);
-      return `Registered ${countText(changed, "instance")}`;
-    },
+    disabledReason: undefined,
+    fields: [{ label: "Definition", names: [], initial: JSON.stringify(initial, null, 2), isMultiline: true }],
+    command: ([json = ""]) => registerCommand(json.replace(/\n\s*/g, "")),
+    run: async ([json = ""]) => registerDefinition(parseJsonFile(json, "the definition")),
   };
+}
+
+export function registerCommand(json: string): string {
+  return `${printCommand(json)} | dister service add /dev/stdin`;
+}
+
+/** Sends what the user has entered, which the node validates. Resolves to a message for the user. */
+export async function registerDefinition(definition: unknown): Promise<string> {
+  const { changed } = await client.services.register(definition as ServiceDefinition);
+  return `Registered ${countText(changed, "instance")}`;
 }
 
 function instanceFields(name: string): Field[] {
@@ -47,13 +54,13 @@ function instanceFields(name: string): Field[] {
   ];
 }
 
-/** Returns the JSON for the values of {@link instanceFields}. */
-function definitionOf(values: readonly string[]): string {
+/** Returns the service for the values of {@link instanceFields}. */
+function definitionOf(values: readonly string[]): object {
   const [name, host, port, check, url, typedTags = ""] = values.map((value) => value.trim());
   const tags = typedTags.split(/\s*,\s*/).filter(Boolean);
   const checks = check === CHECKS.none ? [] : [check === CHECKS.http ? { type: "http", url } : { type: "tcp" }];
   const instance = { host, port: numberOf(port), ...(tags.length > 0 && { tags }), checks };
-  return JSON.stringify({ name, instances: [instance] }, null, 2);
+  return { name, instances: [instance] };
 }
 
 /** Returns the name of a service that the token can register. */

@@ -7,7 +7,7 @@ import { isDisterError } from "@dister/types";
 import { client, denied } from "../live/session.ts";
 import { isInUse } from "../model/services.ts";
 import { type Action, numberOf } from "./action.ts";
-import { registerJson } from "./registration.ts";
+import { registerCommand, registerDefinition } from "./registration.ts";
 
 /** Returns the action that drains an instance, or resumes it if it is draining or in maintenance. */
 export function toggleDrain({ name, instances }: Service, { id, state }: Instance): Action {
@@ -43,9 +43,7 @@ export async function changeWeight(service: Service, id: string): Promise<Action
   const { name } = service;
   const shown = await readInstance(name, id);
   const isConsul = hasConsulWeight(shown);
-  const definition = (old: Instance, typed?: string) =>
-    JSON.stringify({ name, instances: [{ ...old, weight: numberOf(typed) }] });
-  const registration = registerJson(service);
+  const definition = (old: Instance, typed?: string) => ({ name, instances: [{ ...old, weight: numberOf(typed) }] });
   const unit = isConsul ? " This instance has Consul's unit, in which 1 counts as 100." : "";
   return {
     verb: "Change weight",
@@ -55,14 +53,14 @@ export async function changeWeight(service: Service, id: string): Promise<Action
     fields: [
       { label: isConsul ? "Weight in Consul's unit" : "Weight", names: ["weight"], initial: String(shown.weight) },
     ],
-    command: ([weight]) => registration.command([definition(shown, weight)]),
+    command: ([weight]) => registerCommand(JSON.stringify(definition(shown, weight))),
     async run([weight]) {
       // The write has the revision of the read, so an attempt fails only because another writer has succeeded.
       for (;;) {
         const current = await readInstance(name, id);
         if (hasConsulWeight(current) !== isConsul) throw new Error(`The weight of ${id} now has another unit.`);
         try {
-          await registration.run([definition(current, weight)]);
+          await registerDefinition(definition(current, weight));
           return `${id} has the weight ${weight}`;
         } catch (error) {
           if (!isDisterError(error, "DISTER_ERR_CONFLICT") || error.details["condition"] !== "revision") throw error;

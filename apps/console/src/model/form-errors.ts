@@ -22,9 +22,9 @@ export interface FormError {
 export function formError(error: Error, fields: readonly NamedField[]): FormError {
   const isTooLarge = isDisterError(error, "DISTER_ERR_TOO_LARGE");
   if (!isTooLarge && !isDisterError(error, "DISTER_ERR_INVALID")) return { text: error.message };
-  const { field, got, bytes, allowed } = error.details;
   // The errors of JSON that cannot be parsed have their own words.
   if (error.message.startsWith("cannot use")) return { text: error.message };
+  const { field, got, bytes, allowed } = error.details;
   const steps = String(field).replace(/ \(.*/s, "").split(".");
   const name = steps.findLast((step) => fields.some(({ names }) => names.includes(step)));
   const at = fields.findIndex(({ names }) => names.includes(name!));

@@ -378,6 +378,9 @@ describe.runIf(hasBrowser)("the forms of the console", () => {
     await field("Definition").waitFor();
     await confirm();
     await see('Instance 1, "port": got 99999');
+    await field("Definition").fill("{\n name");
+    await confirm();
+    await see("invalid JSON in line 2");
   });
 
   test("name each wrong field of a token, and explain its expiry in days", async () => {

@@ -286,6 +286,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
       const next = (await shop.client.status()).members.find(({ id }) => id !== leader)!;
       await shop.client.transferLeadership(next.id);
       await see(`leader ${next.name}`);
+      await page.close();
     }
   });
 

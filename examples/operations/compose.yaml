@@ -4,7 +4,7 @@
 # On three machines, run one service on each, publish ports 4166 and 4167, and set DISTER_PEERS and DISTER_IP to real addresses.
 
 x-node: &node
-  image: dister:0.6.0 # the Containerfile has the commands that build it
+  image: dister:0.7.0 # the Containerfile has the commands that build it
   restart: unless-stopped
   # A graceful stop takes up to eight seconds.
   stop_grace_period: 15s

@@ -93,7 +93,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: disterd
-          image: dister:0.6.0
+          image: dister:0.7.0
           # No limit of CPU: a throttled leader misses heartbeats. The limit of the state, State.bytesMax, follows that of memory.
           resources:
             requests: { cpu: 250m, memory: 2Gi }

@@ -115,7 +115,7 @@ describe("kvs", () => {
         "a       : 1",
         `longest : ${"x".repeat(100)}…`,
         "line    : one\\ntwo",
-        `😀       : ${"😀".repeat(100)}…`,
+        `😀      : ${"😀".repeat(100)}…`,
         "",
       ].join("\n"),
     );

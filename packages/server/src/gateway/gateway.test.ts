@@ -441,6 +441,13 @@ describe("a read barrier", () => {
     expect(bench.clock.pending).toBe(0);
   });
 
+  it("says that there is no leader, also if the deadline ends its last attempt", async () => {
+    const bench = new Bench();
+    bench.leader = null;
+    bench.readBarrier = () => new Promise<number>(() => {});
+    expect(await bench.run(bench.gateway.readBarrier())).toMatchObject({ code: "DISTER_ERR_NO_LEADER" });
+  });
+
   it("reports its time limit in whole milliseconds", async () => {
     const bench = new Bench();
     bench.readBarrier = () => new Promise<number>(() => {});

@@ -369,7 +369,10 @@ export class Gateway {
         await this.#deadlines.within(this.#raft.readBarrier(), deadlineMs);
         return;
       } catch (error) {
-        if (classifyError(error) === "final" || this.#clock.nowMs() >= deadlineMs) throw error;
+        if (classifyError(error) === "final") throw error;
+        // The deadline can end the last attempt as it starts, and that timeout would hide the reason.
+        if (this.#clock.nowMs() >= deadlineMs)
+          throw this.#raft.leader === null ? new DisterError("DISTER_ERR_NO_LEADER") : error;
         await sleep(this.#clock, RETRY_MS);
       }
     }

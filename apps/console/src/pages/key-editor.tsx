@@ -96,24 +96,27 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
   const { key, text, initial, base, hasConflict } = draft;
   const form = useRef<HTMLFormElement>(null);
   const [fault, setFault] = useState<string>();
+  // The editor reports its faults after a delay, which must not remove the reason why "Review" was refused.
+  const [refusal, setRefusal] = useState<string>();
   const isBytes = initial instanceof Uint8Array;
   const theirs = hasConflict && base && isMergeable(draft) ? editableText(base.value) : undefined;
   const format = formatOf(draft);
   const review = (event: Event): void => {
     event.preventDefault();
     const denial = saveDenial(key);
-    if (denial) return setFault(denial);
+    if (denial) return setRefusal(denial);
     try {
       if (isBytes) fromBase64(text);
       setReview(true);
     } catch {
-      setFault("Invalid base64");
+      setRefusal("Invalid base64");
     }
   };
-  const rename = (renamed: string): void => {
-    if (fault === saveDenial(key)) setFault(undefined);
-    changeDraft(name, { key: renamed, base: null, hasConflict: false });
+  const change = (changes: Partial<Draft>): void => {
+    setRefusal(undefined);
+    changeDraft(name, changes);
   };
+  const rename = (renamed: string): void => change({ key: renamed, base: null, hasConflict: false });
   const indent = (): void => changeDraft(name, { text: displayText(text) });
   return (
     <form ref={form} class="stack" hidden={isHidden} onSubmit={review}>
@@ -158,13 +161,13 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
         label="Value"
         theirs={theirs}
         hasFocus={!isHidden && name !== ""}
-        onChange={(text) => changeDraft(name, { text })}
+        onChange={(text) => change({ text })}
         onFault={setFault}
         onSubmit={() => form.current?.requestSubmit()}
       />
       <div class="row end">
         <span class="fault" role="status">
-          {visible(fault ?? "")}
+          {visible(refusal ?? fault ?? "")}
         </span>
         <button type="button" onClick={onClose}>
           Close

@@ -57,7 +57,10 @@ function instanceFields(name: string): Field[] {
 /** Returns the service for the values of {@link instanceFields}. */
 function definitionOf(values: readonly string[]): object {
   const [name, host, port, check, url, typedTags = ""] = values.map((value) => value.trim());
-  const tags = typedTags.split(/\s*,\s*/).filter(Boolean);
+  const tags = typedTags
+    .split(",")
+    .map((tag) => tag.trim())
+    .filter(Boolean);
   const checks = check === CHECKS.none ? [] : [check === CHECKS.http ? { type: "http", url } : { type: "tcp" }];
   const instance = { host, port: numberOf(port), ...(tags.length > 0 && { tags }), checks };
   return { name, instances: [instance] };

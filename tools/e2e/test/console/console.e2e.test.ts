@@ -277,6 +277,8 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     onTestFinished(() => shop.stop(3));
     for (const node of [0, 3]) {
       await openAsAdmin("", node);
+      // The token survives the reload only once the node has accepted it.
+      await button("Sign out").waitFor();
       await page.addInitScript(
         "const every = setInterval; setInterval = (run, ms) => (ms < 2000 ? every(run, ms) : 0)",
       );

@@ -1,3 +1,4 @@
+import { invalidFile } from "@dister/model/text";
 import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { formError } from "./form-errors.ts";
@@ -28,4 +29,9 @@ test.each([
 
 test("an error that concerns no value keeps its message", () => {
   expect(formError(new Error("no leader"), FIELDS)).toEqual({ text: "no leader" });
+});
+
+test("an error of a text that cannot be parsed keeps its message", () => {
+  const error = invalidFile("the definition", "invalid JSON in line 2");
+  expect(formError(error, FIELDS)).toEqual({ text: "cannot use the definition: invalid JSON in line 2" });
 });

@@ -1,6 +1,6 @@
 // A node names a wrong value by its path in the request, such as `0.instances.0.port`. A form names it by its label.
 
-import { bytesText } from "@dister/model/text";
+import { bytesText, isInvalidFile } from "@dister/model/text";
 import { isDisterError } from "@dister/types";
 
 /** A field of a form, as far as its errors concern it. */
@@ -23,7 +23,7 @@ export function formError(error: Error, fields: readonly NamedField[]): FormErro
   const isTooLarge = isDisterError(error, "DISTER_ERR_TOO_LARGE");
   if (!isTooLarge && !isDisterError(error, "DISTER_ERR_INVALID")) return { text: error.message };
   // The errors of JSON that cannot be parsed have their own words.
-  if (error.message.startsWith("cannot use")) return { text: error.message };
+  if (isInvalidFile(error)) return { text: error.message };
   const { field, got, bytes, allowed } = error.details;
   const steps = String(field).replace(/ \(.*/s, "").split(".");
   const name = steps.findLast((step) => fields.some(({ names }) => names.includes(step)));

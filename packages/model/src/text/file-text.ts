@@ -20,10 +20,17 @@ export function decodeText(bytes: Uint8Array, file: string): string {
   }
 }
 
+const VALID_FILE = "a valid file";
+
 /** Returns the error for a file that cannot be understood. @param cause - it quotes no value, which could be a password. */
 export function invalidFile(file: string, cause: string): DisterError {
-  const details = { field: file, got: cause, allowed: "a valid file" };
+  const details = { field: file, got: cause, allowed: VALID_FILE };
   return new DisterError("DISTER_ERR_INVALID", details, { message: `cannot use ${file}: ${cause}` });
+}
+
+/** Whether an error is from {@link invalidFile}, and so concerns a whole text instead of one field. */
+export function isInvalidFile(error: unknown): boolean {
+  return isDisterError(error, "DISTER_ERR_INVALID") && error.details["allowed"] === VALID_FILE;
 }
 
 /** Says why a file could not be read or understood, without its name: the cause from {@link invalidFile}, or a code such as `ENOENT`. */

@@ -11,7 +11,7 @@ export {
   shownWord,
 } from "./command-line.ts";
 export { formatDuration, parseDuration, UNITS_MS } from "./duration.ts";
-export { argumentsProblem, decodeText, fileProblem, invalidFile, lineAt } from "./file-text.ts";
+export { argumentsProblem, decodeText, fileProblem, invalidFile, isInvalidFile, lineAt } from "./file-text.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { MEMBER_EVENT_TEXTS, problemText, quorumText } from "./status-texts.ts";
 export { bytesText, countText, durationText, numberText } from "./units.ts";

@@ -65,6 +65,8 @@ export class Bench {
   isFailing = false;
   /** While this is set, the calls that do not wait on purpose are answered only when it resolves. */
   stall: PromiseWithResolvers<void> | undefined;
+  /** While true, the replies to all calls of subscriptions arrive only through {@link deliver}. */
+  isSlow = false;
   #rulesLogId: LogId = 0;
   /** The names that a token may no longer read, and null for a revoked token. */
   readonly #denied = new Map<string | undefined, Policy | null>();
@@ -273,7 +275,7 @@ export class Bench {
     if (call.ask !== undefined) this.asked.push(call);
     const bytes = await subscriptions.handle(request as Uint8Array, { ip: "192.0.2.1" }, connection.signal);
     this.replies.push(JSON.parse(String(bytes)));
-    await (call.ask === undefined ? this.#travel(call, connection.signal) : this.stall?.promise);
+    await (call.ask === undefined || this.isSlow ? this.#travel(call, connection.signal) : this.stall?.promise);
     if (connection.signal.aborted) throw NO_SERVER;
     return bytes;
   };

@@ -1,4 +1,4 @@
-import type { LogId, NodeId } from "@dister/types";
+import type { Clock, LogId, NodeId } from "@dister/types";
 import { parseNodeJson } from "../peers/node-json.ts";
 import {
   type Item,
@@ -23,6 +23,7 @@ export interface Update {
 
 export interface RunOptions {
   readonly servers: Pick<Servers, "call">;
+  readonly clock: Pick<Clock, "nowMs">;
   readonly server: NodeId;
   readonly id: number;
   /** The log id at which the node has the targets in `open.held`. */
@@ -43,7 +44,8 @@ type Received = SubscriptionReply & { readonly isAsked: boolean; readonly added:
  * catches up, and is answered at once. The first call is of that kind.
  *
  * Replies are collected until one has a log id, and are then passed on together. So the copy is always the state at one log id, from
- * which another run can continue. The first failure of any call ends the run.
+ * which another run can continue. After an update that needs several replies, the run only asks, until one fits into a single reply.
+ * The first failure of any call ends the run.
  *
  * Only the items of targets that the server has confirmed are collected. Any other item stems from a removed target, so the server
  * may send neither its rest nor its deletion.
@@ -52,6 +54,8 @@ export class SubscriptionRun {
   readonly server: NodeId;
   /** True from the first update. */
   isLive = false;
+  /** While updates need several replies: the time since which changes may be missing. */
+  behindSinceMs: number | undefined;
   readonly #options: RunOptions;
   /** The changes of the set that the server has not been told. */
   readonly #added = new Set<Target>();
@@ -59,6 +63,8 @@ export class SubscriptionRun {
   /** The replies that have overtaken an earlier one, by their numbers. */
   readonly #early = new Map<number, Received>();
   #collected = { items: new Map<ItemName, Item[]>(), loaded: new Set<Target>() };
+  /** Present between the replies of one update: when it began, and the targets that were added too late for it. */
+  #unfinished: { readonly sinceMs: number; readonly added: Set<Target> } | undefined;
   #replyCount = 0;
   #logId: LogId;
   #wantedLogId: LogId = 0;
@@ -84,6 +90,7 @@ export class SubscriptionRun {
     this.#removed.add(target);
     const { items, loaded } = this.#collected;
     loaded.delete(target);
+    this.#unfinished?.added.delete(target);
     for (const item of items.keys()) if (!this.#isFollowed(item)) items.delete(item);
     this.#continue();
   }
@@ -103,9 +110,10 @@ export class SubscriptionRun {
   #continue(): void {
     if (this.#isEnded) return;
     const isOpen = this.#replyCount > 0;
-    const isBehind = this.#logId < this.#wantedLogId;
+    const hasBacklog = this.behindSinceMs !== undefined;
+    const isBehind = hasBacklog || this.#logId < this.#wantedLogId;
     if (!this.#isAsking && (!isOpen || isBehind || this.#added.size + this.#removed.size > 0)) this.#ask(isOpen);
-    if (!this.#isWaiting && isOpen) this.#wait();
+    if (!this.#isWaiting && isOpen && !hasBacklog) this.#wait();
   }
 
   #ask(isOpen: boolean): void {
@@ -141,16 +149,22 @@ export class SubscriptionRun {
   }
 
   #take({ number, logId, items, refused, added, isAsked }: Received): void {
-    const { onUpdate, onRefused } = this.#options;
+    const { clock, onUpdate, onRefused } = this.#options;
     const collected = this.#collected;
+    const unfinished = this.#unfinished;
     this.#early.delete(number);
     // A target that was removed meanwhile, and perhaps added again, waits for the next call.
-    for (const target of added) if (!this.#removed.has(target)) collected.loaded.add(target);
+    for (const target of added) if (!this.#removed.has(target)) (unfinished?.added ?? collected.loaded).add(target);
     for (const item of items) this.#collect(item);
     for (const [target, reason] of refused) onRefused(target, reason);
-    if (logId !== null && !this.#isEnded) {
+    if (logId === null) {
+      this.#unfinished ??= { sinceMs: clock.nowMs(), added: new Set() };
+      this.behindSinceMs ??= this.#unfinished.sinceMs;
+    } else if (!this.#isEnded) {
       this.#logId = logId;
-      this.#collected = { items: new Map(), loaded: new Set() };
+      this.#collected = { items: new Map(), loaded: unfinished?.added ?? new Set() };
+      this.#unfinished = undefined;
+      this.behindSinceMs = unfinished?.sinceMs;
       this.isLive = true;
       onUpdate({ logId, ...collected });
     }

@@ -1,12 +1,14 @@
 import { SeededRng } from "@dister/testing";
 import { LIMITS, type LogId, type Service, type StateReader } from "@dister/types";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Bench, callOf } from "../../test/cache-bench.ts";
 import { SUBSCRIPTION_BYTES, TARGET_BYTES } from "../features/subscriptions/served-subscription.ts";
 import type { Target } from "../peers/subscription-messages.ts";
 
 const SERVICES = ["web", "Web", "db"];
 const TARGETS: readonly Target[] = ["key a", "key b", "service web", "service db", "named web", "all"];
+/** It fills a reply. */
+const LARGE_VALUE = "x".repeat(70_000);
 const idsOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `i${at}`);
 
 type Readable = Pick<StateReader, "kv" | "service" | "services" | "servicesNamed">;
@@ -25,16 +27,24 @@ function viewsOf(state: Readable): Record<string, unknown> {
   };
 }
 
-it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+/** Lets the oldest reply arrive, and the node make its next call. */
+async function deliverOne(bench: Bench): Promise<void> {
+  [...bench.underway][0]?.deliver();
+  await bench.clock.pass(3, 1);
+}
+
+it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
   "a copy is always the state at its log id, and no drain passes it (seed %i)",
   async (seed) => {
     const bench = await Bench.start();
+    bench.isSlow = seed > 8;
     const rng = new SeededRng(seed);
     const pick = <T>(from: readonly T[]): T => from[Math.floor(rng.next() * from.length)]!;
     const history = new Map<LogId, Record<string, unknown>>([[bench.logId, viewsOf(bench.state)]]);
     const someIds = (): string[] => idsOf(pick([3, 3, 400])).filter((_id, at) => at === 1 || rng.next() < 0.7);
     const steps: (() => unknown)[] = [
       () => bench.put(pick(["a", "b", "c"]), String(rng.next())),
+      () => bench.put(pick(["a", "b"]), String(rng.next()) + LARGE_VALUE),
       () => bench.write({ type: "kvDelete", keys: [pick(["a", "b"])] }),
       () => bench.setInstances(pick(SERVICES), someIds(), pick([1, 2])),
       () => bench.setInstances(pick(SERVICES), someIds(), pick([1, 2])),
@@ -50,6 +60,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
       () => [...bench.underway][0]?.deliver(),
       () => [...bench.underway][0]?.deliver(),
       () => bench.cache.find("one", pick(TARGETS))?.subscription.refresh(),
+      ...(bench.isSlow ? idsOf(12).map(() => () => deliverOne(bench)) : []),
       () => bench.disconnect(pick(["S", "T"])),
       () => Object.assign(bench, { reachable: pick([["S"], ["T"], ["S", "T"]]) }),
       () => bench.pass(pick([1, 1, 300, 1_100])),
@@ -76,6 +87,74 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
       expect(viewsOf(entry.subscription.copy)[entry.target]).toEqual(viewsOf(bench.state)[entry.target]);
   },
 );
+
+/** For each kind of item that can outgrow a reply: its targets, and a change that needs several replies. */
+const BUSY: [string, Target[], (bench: Bench, turn: number) => Promise<unknown>][] = [
+  [
+    "keys",
+    ["key a", "key b"],
+    async (bench, turn) => [await bench.put("a", turn + LARGE_VALUE), await bench.put("b", turn + LARGE_VALUE)],
+  ],
+  ["a service", ["service web"], (bench, turn) => bench.setInstances("web", idsOf(1_000), turn)],
+];
+
+describe.each(BUSY)("while %s change faster than the connection carries", (_kind, targets, change) => {
+  /** Returns a node that follows the busy names and the key `quiet`, and a function that delivers some replies amid changes. */
+  async function start() {
+    const bench = await Bench.start();
+    let turn = 1;
+    await change(bench, turn);
+    await bench.put("quiet", "old");
+    for (const target of [...targets, "key quiet" as const]) bench.cache.use("one", target);
+    await bench.deliver();
+    bench.isSlow = true;
+    const deliver = async (count: number, eachMs: number): Promise<void> => {
+      for (const _ of idsOf(count)) {
+        await change(bench, ++turn);
+        await bench.pass(eachMs);
+        await deliverOne(bench);
+      }
+    };
+    await deliver(3, 1);
+    return { bench, deliver };
+  }
+
+  it("the changes of all names still arrive", async () => {
+    const { bench, deliver } = await start();
+    const logId = await bench.put("quiet", "new");
+    await deliver(12, 1);
+    const entry = bench.cache.find("one", "key quiet")!;
+    expect(entry.subscription.copy.kv("quiet")?.value).toBe("new");
+    expect(entry.subscription.includes(entry, logId)).toBe(true);
+  });
+
+  it("a new name counts as loaded only when it has arrived, at whichever reply it was added", async () => {
+    const { bench, deliver } = await start();
+    const { subscription } = bench.cache.find("one", "key quiet")!;
+    const keys = idsOf(5);
+    const loaded = (): string[] => keys.filter((key) => subscription.get(`key ${key}`)?.state === "loaded");
+    for (const key of keys) await bench.put(key, "there");
+    for (const key of [...keys, ...keys, ...keys]) {
+      bench.cache.use("one", `key ${key}`);
+      await deliver(1, 1);
+      expect(loaded()).toEqual(keys.filter((one) => subscription.copy.kv(one) !== undefined));
+    }
+    expect(loaded()).toEqual(keys);
+  });
+
+  it("a copy that lags for seconds says so at once, and is current again when the changes end", async () => {
+    const { bench, deliver } = await start();
+    const readQuiet = () => bench.reads.kv("quiet", callOf("one"));
+    await deliver(12, 3_100);
+    await bench.put("quiet", "new");
+    const { value, metadata } = await readQuiet();
+    expect([value?.value, metadata?.stale]).toEqual(["old", true]);
+    expect(metadata?.ageMs).toBeGreaterThan(3_000);
+    await bench.deliver();
+    expect(await readQuiet()).toMatchObject({ value: { value: "new" }, metadata: { cached: true } });
+    expect((await readQuiet()).metadata?.stale).toBeUndefined();
+  });
+});
 
 it("a name costs a server an entry in an index, and no call", async () => {
   const bench = await Bench.start();

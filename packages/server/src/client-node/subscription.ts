@@ -9,6 +9,7 @@ import {
   type Timer,
 } from "@dister/types";
 import { classifyError } from "../gateway/retry.ts";
+import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import {
   ALL_TARGET,
   type ItemName,
@@ -66,6 +67,7 @@ export interface Entry {
  * - The server has recently answered a heartbeat, so it has not given up on this node.
  * - The copy has reached the heartbeat's `minLogId`. The server has then checked the token against the newest access rules, and
  *   changes from a time without a server have arrived.
+ * - The connection keeps up: no change has waited for longer than a server may be silent.
  * - The copy has reached the log id that the reader needs.
  */
 export class Subscription {
@@ -143,7 +145,7 @@ export class Subscription {
   reach(entry: Entry, logId: LogId, holdMs: number): Promise<void> {
     const { heartbeat, clock } = this.#parts;
     const isOver = (): boolean => {
-      if (this.includes(entry, logId) || entry.state === "removed") return true;
+      if (this.includes(entry, logId) || entry.state === "removed" || this.#isLagging) return true;
       const isBehind = entry.state === "loading" || this.copy.logId < logId;
       if (heartbeat.following === null) return !(isBehind ? heartbeat.isFailingOver : heartbeat.isChangingCluster);
       this.#run?.ask([], logId);
@@ -168,17 +170,22 @@ export class Subscription {
     if (following !== this.#pause?.server) this.#endPause();
     if (following !== null && following !== this.#run?.server && this.#pause === undefined) this.#start(following);
     if (following !== null) this.#run?.ask([], minLogId);
-    if (this.#isCurrent) this.#confirmedMs = confirmedMs;
+    if (this.#isCurrent) this.#confirmedMs = Math.min(confirmedMs, this.#run!.behindSinceMs ?? confirmedMs);
     this.#notify();
   }
 
   get #isCurrent(): boolean {
     const { following, minLogId } = this.#parts.heartbeat;
-    return this.#run?.server === following && this.#run.isLive && this.copy.logId >= minLogId;
+    return this.#run?.server === following && this.#run.isLive && this.copy.logId >= minLogId && !this.#isLagging;
+  }
+
+  get #isLagging(): boolean {
+    const sinceMs = this.#run?.behindSinceMs;
+    return sinceMs !== undefined && this.#parts.clock.nowMs() - sinceMs > HEARTBEAT_SILENT_MS_MAX;
   }
 
   #start(server: NodeId): void {
-    const { servers, heartbeat } = this.#parts;
+    const { servers, heartbeat, clock } = this.#parts;
     const { secret, name, subscriber, nextId } = this.#options;
     this.#endRun();
     // Nothing would keep the copy current, and no drain would wait for it.
@@ -188,6 +195,7 @@ export class Subscription {
     const items = loaded.flatMap(({ target, items }) => [...items.keys()].filter((item) => item !== target));
     this.#run = new SubscriptionRun({
       servers,
+      clock,
       server,
       id: nextId(),
       logId: this.copy.logId,

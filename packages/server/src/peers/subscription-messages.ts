@@ -78,7 +78,10 @@ export interface ServiceItem {
 export interface SubscriptionReply {
   /** Counts the replies of a subscription from 1. They must be applied in this order. */
   readonly number: number;
-  /** Null if further items follow. Otherwise, the replies so far have all items of all targets as they are at this log id. */
+  /**
+   * Null if further items of the same *update* follow. Otherwise, the replies so far have all items as they are at this log id, for all
+   * targets that the set had at the first reply of the update.
+   */
   readonly logId: LogId | null;
   /** The targets that the server has left out or dropped, because of the token's rights or of its account. */
   readonly refused: readonly (readonly [target: Target, reason: string])[];

@@ -1,4 +1,4 @@
-import { type Clock, DisterError, isDisterError, LIMITS, type LogId, type StateReader } from "@dister/types";
+import { type Clock, DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
 import { type AccountKey, type Accounts, Holding } from "../../dispatch/accounts.ts";
 import { STALLED_MS } from "../../dispatch/call-account.ts";
 import type { LeaseOwners, Policy } from "../../dispatch/policy.ts";
@@ -12,8 +12,9 @@ import {
   targetsOf,
 } from "../../peers/subscription-messages.ts";
 import type { Subscriber } from "../watches/subscribers.ts";
+import { type ItemState, OutgoingUpdate, type RecordTexts } from "./outgoing-update.ts";
 import { addChangedSince, itemsOf, needOf, type TargetState } from "./target-items.ts";
-import { type ItemState, type RecordTexts, UnsentItems } from "./unsent-items.ts";
+import { type ChangedInstances, UnsentItems } from "./unsent-items.ts";
 
 /** Estimated memory of a subscription with its open call, and of one target without its text. */
 export const SUBSCRIPTION_BYTES = 3 * 1024;
@@ -24,7 +25,7 @@ const UNSENT_BYTES = 128;
 const REPLY_CHARS = 64 * 1024;
 
 export interface SubscriptionParts {
-  readonly state: TargetState & ItemState & LeaseOwners & Pick<StateReader, "appliedLogId">;
+  readonly state: TargetState & ItemState & LeaseOwners;
   readonly accounts: Accounts;
   readonly clock: Pick<Clock, "nowMs">;
   readonly texts: RecordTexts;
@@ -40,8 +41,8 @@ export interface SubscriptionOwner extends Pick<Subscriber, "key" | "name" | "to
 }
 
 /**
- * One subscription of a client node, at its server. `#unsent` has every item of its targets that differs from what the replies so far
- * have said. The rights of the token are checked before each reply.
+ * One subscription of a client node, at its server. `#unsent` has every item of its targets that differs from what the updates so far
+ * say. The rights of the token are checked before each reply.
  *
  * A subscription is *waiting* while a call waits for changes, *between calls* otherwise, and in the end *ended*. Drains wait for it
  * until it has had no waiting call for `LIMITS.subscriberAbsenceMsMax`, also after its end, because the node may be moving to
@@ -61,6 +62,8 @@ export class ServedSubscription implements Subscriber {
   readonly #rest: Holding;
   readonly #targets = new Set<Target>();
   readonly #unsent = new UnsentItems();
+  /** Present between the replies of one update. */
+  #update: OutgoingUpdate | undefined;
   #refused: [Target, string][] = [];
   /** The rights with which all targets were last checked. */
   #policy: Policy | undefined;
@@ -118,13 +121,14 @@ export class ServedSubscription implements Subscriber {
     // No change tells the node that its token has expired.
     const endMs = clock.nowMs() + Math.min(SUBSCRIPTION_WAIT_MS, this.#owner.auth.validMs());
     this.#waiting = { ...Promise.withResolvers<Uint8Array>(), endMs };
-    if (!this.#unsent.isEmpty) onDue(this);
+    if (this.#unsent.size > 0 || this.#update !== undefined) onDue(this);
     return this.#waiting.promise;
   }
 
-  changed(...change: Parameters<UnsentItems["add"]>): void {
+  changed(item: ItemName, instances: ChangedInstances | undefined): void {
     if (this.#ended !== undefined) return;
-    this.#unsent.add(...change);
+    this.#unsent.add(item, instances);
+    this.#update?.changed(item);
     if (this.#waiting !== undefined) this.#parts.onDue(this);
   }
 
@@ -157,7 +161,8 @@ export class ServedSubscription implements Subscriber {
     this.#ended ??= error;
     this.#holding.release();
     this.#rest.release();
-    this.#unsent.keepOnly(() => false);
+    this.#unsent.takeAll();
+    this.#update = undefined;
     if (this.#waiting === undefined) return;
     this.#waiting.reject(error);
     this.#waiting = undefined;
@@ -178,9 +183,12 @@ export class ServedSubscription implements Subscriber {
   #reply(): Uint8Array {
     const { state, texts, clock } = this.#parts;
     this.#checkRights();
-    const items = this.#unsent.take(state, texts, REPLY_CHARS).join();
-    const logId = this.#unsent.isEmpty ? state.appliedLogId() : null;
-    this.#rest.setOrEnd("replyBytes", this.#owner.account, this.#unsent.size * UNSENT_BYTES, STALLED_MS);
+    const update = this.#update ?? new OutgoingUpdate(this.#unsent, state);
+    const items = update.take(texts, REPLY_CHARS).join();
+    const logId = update.size === 0 ? update.logId : null;
+    this.#update = logId === null ? update : undefined;
+    const restBytes = (update.size + this.#unsent.size) * UNSENT_BYTES + update.replacedChars;
+    this.#rest.setOrEnd("replyBytes", this.#owner.account, restBytes, STALLED_MS);
     if (this.#ended !== undefined) throw this.#ended;
     const refused = JSON.stringify(this.#refused);
     this.#refused = [];
@@ -228,7 +236,7 @@ export class ServedSubscription implements Subscriber {
       index.get(target)!.delete(this);
       if (index.get(target)!.size === 0) index.delete(target);
     }
-    this.#unsent.keepOnly((item) => this.#has(item));
+    for (const items of [this.#unsent, this.#update]) items?.keepOnly((item) => this.#has(item));
     this.#holding.shrink(removed.reduce((sum, target) => sum + bytesOf(target), 0));
   }
 

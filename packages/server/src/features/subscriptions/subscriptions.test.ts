@@ -57,6 +57,21 @@ it("the items that a node does not fetch count toward its account, and yield to 
   await expect(ask(bench, {})).rejects.toThrow("its account is full");
 });
 
+it("the replaced values that an unfinished update keeps count toward its account", async () => {
+  const bench = await Bench.start();
+  const keys = namesOf(5);
+  const putAll = async (letter: string): Promise<void> => {
+    for (const key of keys) await bench.put(key, letter.repeat(100_000));
+  };
+  await putAll("a");
+  await ask(bench, { open: OPEN, add: keys.map((key): Target => `key ${key}`) });
+  const { replyBytes } = bench.servers["S"]!.accounts.budgets;
+  expect(replyBytes.used).toBeLessThan(1_000);
+  await putAll("b");
+  await ask(bench, {});
+  expect(Math.round(replyBytes.used / 100_000)).toBe(3);
+});
+
 it("a storm of changes costs a bounded number of replies, and its last change reaches all within a second", async () => {
   const bench = await Bench.start();
   const { subscriptions } = bench.servers["S"]!;

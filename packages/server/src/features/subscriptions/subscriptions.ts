@@ -23,10 +23,10 @@ import {
   targetsOf,
 } from "../../peers/subscription-messages.ts";
 import type { ListedTarget } from "../watches/subscribers.ts";
+import { RecordTexts } from "./outgoing-update.ts";
 import { ReplyBudget } from "./reply-budget.ts";
 import { ended, ServedSubscription, type SubscriptionParts } from "./served-subscription.ts";
 import { instancesOf, itemOf } from "./target-items.ts";
-import { RecordTexts } from "./unsent-items.ts";
 
 /** The interval at which waits end and forgotten subscriptions are removed, in milliseconds. */
 const TICK_MS = 1_000;

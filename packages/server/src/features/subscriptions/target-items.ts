@@ -3,7 +3,7 @@
 import { type ChangeEvent, type LogId, logIdIndex, type StateReader } from "@dister/types";
 import type { Machine, Permission } from "@dister/types/internal";
 import { type ItemName, parseName, type Target, targetsOf } from "../../peers/subscription-messages.ts";
-import type { UnsentItems } from "./unsent-items.ts";
+import type { ChangedInstances, UnsentItems } from "./unsent-items.ts";
 
 export type TargetState = Pick<
   StateReader,
@@ -60,7 +60,7 @@ export function itemOf(event: ChangeEvent): ItemName | undefined {
 }
 
 /** Returns the instances that a change has touched; undefined unless it has changed a service that existed before and after. */
-export function instancesOf(event: ChangeEvent): Parameters<UnsentItems["add"]>[1] {
+export function instancesOf(event: ChangeEvent): ChangedInstances | undefined {
   return event.type === "service" && event.service !== null && event.previous !== null ? event.instances : undefined;
 }
 

@@ -62,3 +62,17 @@ test("a comparison starts no process in a slot that has the standby of a trial",
   const actual = actualOf(processOf({ ...old, role: "standby" }), processOf({ id: 2, slot: 1, version: target }));
   expect(plan({ target, count: 1, former, comparison: former }, actual, 0)).toEqual([]);
 });
+
+test.for([
+  { standby: { state: "serving", passesCheck: true }, retiredId: 1 },
+  { standby: { state: "serving", passesCheck: false }, retiredId: 2 },
+  { standby: { state: "failing", passesCheck: false }, retiredId: 2 },
+  { standby: { state: "starting", passesCheck: false }, retiredId: 2 },
+] as const)("process 1 stops early only for a standby that can serve: $standby", ({ standby, retiredId }) => {
+  const actual = actualOf(
+    old,
+    processOf({ id: 2, slot: 2, version: v1, role: "standby", ...standby }),
+    processOf({ id: 3, slot: 2, version: v2 }),
+  );
+  expect(plan({ target: v2, count: 2 }, actual, 0)).toEqual([{ kind: "retire", id: retiredId }]);
+});

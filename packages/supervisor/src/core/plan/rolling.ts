@@ -18,8 +18,14 @@ export function startSuccessors(draft: Draft): void {
   const oversized = waiting.find((slot) => draft.at(slot, "current")!.isOversized);
   if (oversized !== undefined && draft.withRole("successor").length === 0) draft.start(oversized, successor);
 
-  if (draft.at(first, "successor") === undefined && isCrowdedOut(draft, first))
-    draft.retire(draft.at(first, "current")!);
+  if (draft.at(first, "successor") === undefined && isCrowdedOut(draft, first)) makeRoom(draft, first);
+}
+
+/** Retires the first slot's process if a standby can serve in its place, and otherwise a standby. */
+function makeRoom(draft: Draft, first: SlotView): void {
+  const standbys = draft.withRole("standby");
+  const hasStandIn = standbys.some(({ passesCheck }) => passesCheck);
+  draft.retire(hasStandIn ? draft.at(first, "current")! : standbys[0]!);
 }
 
 /** Retires the processes of a slot that do not serve yet, and that a change of the target has made pointless. */

@@ -87,3 +87,10 @@ test("nine in ten good deploys finish when only servers fail, and a majority is 
   expect(begun).toBeGreaterThan(40);
   expect(finished / begun).toBeGreaterThanOrEqual(0.9);
 });
+
+test.each([
+  ["an exclusive program is scaled", 471],
+  ["the only standby hangs at the switch", 484],
+])("a run in which %s violates no rule", async (_story, seed) => {
+  expect((await runClients(seed)).violation).toBeNull();
+});

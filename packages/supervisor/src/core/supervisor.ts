@@ -56,7 +56,7 @@ const NOTHING_TO_RUN: Goal = { count: 0 };
  * Keeps a number of processes alive, and replaces them when another version is wanted. Each event is followed by one synchronous
  * *pass*: `Versions` chooses the *target*, which all processes should run, `plan` compares that with the processes, and this class
  * carries out the resulting actions. To *retire* a process takes it out of use for good. A program is *exclusive* if it must not
- * run twice.
+ * run beside another version, or beyond its count.
  *
  * These invariants hold after each pass, and `invariants.ts` checks them:
  * 1. A failure retires only the process that has failed.

@@ -327,7 +327,9 @@ export class Run {
     const parent = this.application;
     const { id, program } = launch.spec;
     if (this.#lacks(launch.spec)) world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
-    const other = this.remaining.find(({ isExclusive }) => isExclusive || program.maxSurge === 0);
+    const other = this.remaining.find(
+      (one) => (one.isExclusive || program.maxSurge === 0) && !this.#isSibling(one, launch),
+    );
     if (other !== undefined) world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
     const earlier = rules.rolledBackBy(id);
     if (earlier !== undefined && this.#canRun(earlier))
@@ -346,6 +348,11 @@ export class Run {
     this.#checkSurge(process);
     await parent.host.sleep(parent.random.between(1, 20));
     return process;
+  }
+
+  /** Whether the count asks for a new process beside this one, which has the same version and another number. */
+  #isSibling({ runId, slot }: SimulatedProcess, { spec, number }: Launch): boolean {
+    return runId === spec.id && slot !== number && number <= this.#count && typeof spec.program.port !== "number";
   }
 
   /** Called when a process starts. Once a version that is baking has worked here, the former one starts only for a comparison. */

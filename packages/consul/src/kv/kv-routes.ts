@@ -18,7 +18,7 @@ import {
 } from "../calls/route.ts";
 import type { VisiblePart } from "../calls/visible-names.ts";
 import { type KvOperation, VERBS } from "./kv-plan.ts";
-import { transact } from "./kv-transaction.ts";
+import { resultOfApplied, transact } from "./kv-transaction.ts";
 
 /** Keys per page. A listing is read page by page while its client receives it. */
 const PAGE_KEYS = 200;
@@ -46,10 +46,11 @@ export function kvRoutes(parts: RouteParts): Routes {
       write(call, verbOf(call, PUT_VERBS) ?? "set", await call.body(LIMITS.consulValueBytesMax)),
     "DELETE kv/": (call) => write(call, verbOf(call, DELETE_VERBS) ?? "delete", Buffer.alloc(0)),
     "PUT txn": async (call) => {
-      if (call.earlier !== undefined)
-        throw new ConsulError(500, "The transaction was applied, but its results were lost with a server");
       const operations = operationsOf(bodyText(await call.body(LIMITS.consulValueBytesMax)));
-      const { results, errors } = await transact(backend, call.access, operations);
+      const { results, errors } =
+        call.earlier === undefined
+          ? await transact(backend, call.access, operations)
+          : resultOfApplied(operations, call.earlier.logId);
       const Errors = errors.map(({ OpIndex, What }) => ({ OpIndex, What }));
       if (Errors.length > 0) return json({ Results: null, Errors }, 409);
       return jsonText(enclosed(['{"Results":[', '],"Errors":null}'], results, (one) => [`{"KV":${entryJson(one)}}`]));

@@ -1,10 +1,13 @@
-import { DisterError, isDisterError, type KvRecord, logIdIndex } from "@dister/types";
+import { DisterError, isDisterError, type KvRecord, type LogId, logIdIndex } from "@dister/types";
 import { type Backend, type BackendCall, leaseNeeds, type Permission } from "@dister/types/internal";
+import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
 import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
 
 /** Maximum number of attempts for a transaction. An attempt fails only because another writer has succeeded. */
 const ATTEMPTS_MAX = 100;
+
+const EMPTY_STATE = { kv: () => undefined, kvPage: () => [], lease: () => undefined };
 
 export interface KvResult {
   readonly results: readonly KvRecord[];
@@ -37,6 +40,21 @@ export async function transact(
   throw new DisterError("DISTER_ERR_BUSY", { what: "the number of conflicts with other writes", limit: ATTEMPTS_MAX });
 }
 
+/**
+ * Returns the result of a transaction that an earlier attempt has applied. Of that attempt, the cluster keeps only the log id.
+ * @throws ConsulError 500 if a result shows what a key was before: its value, its indexes, or its lock.
+ */
+export function resultOfApplied(operations: readonly KvOperation[], logId: LogId): KvResult {
+  if (!operations.every(hasKnownResult))
+    throw new ConsulError(500, "The transaction was applied, but its results were lost with a server");
+  return resultAt(new KvPlan(EMPTY_STATE, operations).results, logId);
+}
+
+/** Whether an operation that has succeeded has no result, or has created its key. */
+function hasKnownResult({ verb, index }: KvOperation): boolean {
+  return verb.startsWith("delete") || verb === "check-not-exists" || (verb === "cas" && index === 0);
+}
+
 function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
   const usesSession = verb === "lock" || verb === "unlock";
   const isPrefix = verb === "get-tree" || verb === "delete-tree";
@@ -59,17 +77,20 @@ async function commit(
       if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
     });
   if (outcome === undefined) return undefined;
-  if (outcome.failed === undefined) {
-    const known = (index: number): number => (index === PENDING ? logIdIndex(outcome.logId) : index);
-    const records = results.map((one) => ({
-      ...one,
-      createIndex: known(one.createIndex),
-      modifyIndex: known(one.modifyIndex),
-    }));
-    return { results: records, errors: [] };
-  }
+  if (outcome.failed === undefined) return resultAt(results, outcome.logId);
   const { field, name } = compare[outcome.failed]!;
   if (field !== "delay") return undefined;
   const OpIndex = operations.findIndex(({ verb, key }) => verb === "lock" && key === name);
   return { results: [], errors: [{ OpIndex, What: `failed to lock key "${name}" due to lock delay` }] };
+}
+
+/** Completes the results of a plan with the index of the entry that has applied it. */
+function resultAt(planned: readonly KvRecord[], logId: LogId): KvResult {
+  const known = (index: number): number => (index === PENDING ? logIdIndex(logId) : index);
+  const results = planned.map((one) => ({
+    ...one,
+    createIndex: known(one.createIndex),
+    modifyIndex: known(one.modifyIndex),
+  }));
+  return { results, errors: [] };
 }

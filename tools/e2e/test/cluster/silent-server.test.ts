@@ -166,3 +166,19 @@ it("a transaction whose reply is lost is not applied again, and says that its re
   await wake();
   expect([reply, state().kv("txn")?.version]).toEqual([expect.stringMatching(/^500 The transaction was applied/), 1]);
 });
+
+it("a transaction that only deletes and creates keys gets its results, although its reply is lost", async () => {
+  for (const key of ["swap/a", "swap/b", "swap/tree/c"]) await consul(`PUT kv/${key}`, 1);
+  const operations = [
+    { Verb: "check-not-exists", Key: "swap/none" },
+    { Verb: "delete", Key: "swap/a" },
+    { Verb: "delete-cas", Key: "swap/b", Index: state().kv("swap/b")!.modifyIndex },
+    { Verb: "delete-tree", Key: "swap/tree/" },
+    { Verb: "cas", Key: "swap/a", Value: "Mg==", Flags: 7, Index: 0 },
+  ].map((KV) => ({ KV }));
+  const { reply, wake } = await withSilence("reply", () => consul("PUT txn", operations));
+  await wake();
+  const [entry, ...others] = JSON.parse((await consul("GET kv/swap/?recurse")).slice("200 ".length));
+  const result = { Results: [{ KV: { ...entry, Value: null } }], Errors: null };
+  expect([reply, others]).toEqual([`200 ${JSON.stringify(result)}`, []]);
+});

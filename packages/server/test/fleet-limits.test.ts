@@ -146,7 +146,7 @@ const NO_SIZES: StateSizes = {
   total: byResource(() => 0),
   tokens: { count: 1, bytes: 1 },
   machines: { count: 0, bytes: 0 },
-  removedNodeCount: 0,
+  recentRemovalCount: 0,
   claimCounts: [],
   services: [],
 };
@@ -246,7 +246,7 @@ test.each(Object.entries(FLEET_LIMITS))("%s is one problem from 80 %% on", (_nam
 
 test.each([
   ["claimsPerLockMax", (count: number) => ({ claimCounts: [2, count] })],
-  ["removedNodesMax", (count: number) => ({ removedNodeCount: count })],
+  ["removedNodesMax", (count: number) => ({ recentRemovalCount: count })],
 ] as const)("%s is one problem from 80 %% on", (name, sizesWith) => {
   const counts = [0.8 * LIMITS[name] - 1, 0.8 * LIMITS[name]];
   expect(counts.map((count) => problemsWith(sizesWith(count)))).toMatchObject([[], [{ type: "limit" }]]);

@@ -352,13 +352,13 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
-  sizes(): StateSizes {
+  sizes(wallMs = 0): StateSizes {
     const { ledger, tokens, machines, services, removedNodes, locks } = this.state;
     return {
       total: { ...ledger.total },
       tokens: { count: tokens.size, bytes: tokens.bytes },
       machines: { count: machines.rows.size, bytes: limitedBytes(this.state) },
-      removedNodeCount: removedNodes.rows.size,
+      recentRemovalCount: removedNodes.recentCount(wallMs),
       claimCounts: locks
         .values()
         .map(({ claims }) => claims.length)

@@ -273,6 +273,8 @@ test.each([
   const token = { id: "id", hash: "h", name: "node:web", rules: [], roles: [], expiresMs: 0, node };
   await run(store, "bob", { type: "tokenAdd", token, isFirst: false });
   await run(store, "bob", { type: "tokenDelete", ids: ["id"] });
+  const recentCounts = [90, 91].map((day) => store.sizes(day * 86_400_000).recentRemovalCount);
+  expect(recentCounts).toEqual([Number(one.isRemoved), 0]);
   await transfer(store, copy);
   expect(copy.isRemovedNode({ name: "web", tokenId: "id" })).toBe(one.isRemoved);
   await run(copy, "bob", { type: "tokenAdd", token, isFirst: false });

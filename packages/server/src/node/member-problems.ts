@@ -59,7 +59,7 @@ export function memberProblemCollector(
     stateBytes: state.stateBytes(),
     stateBytesMax: options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
     owners: nearlyFullOwners(state),
-    sizes: state.sizes(),
+    sizes: state.sizes(clock.wallMs()),
     // A stale state is left out, because it would raise alerts for services that have recovered.
     ...(member.isRemoved || member.freshness.isStale
       ? { services: [], machines: [] }

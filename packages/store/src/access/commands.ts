@@ -158,11 +158,12 @@ function withPolicyOf(stored: StoredRole | undefined, given: StoredRole): Stored
   throw conflict("policy", reason);
 }
 
-function rememberIfClientNode({ state }: Context, token: Token): void {
+function rememberIfClientNode({ state, wallMs }: Context, token: Token): void {
   const name = nodeOfToken(token);
   if (name === undefined || token.node?.role !== ROLE.client) return;
   if (stateVersionOf(state.membership) < REMOVED_NODES_VERSION) return;
   state.removedNodes.add({ tokenId: token.id, name, index: state.applied.index });
+  state.removedNodes.noteRemoval(wallMs);
 }
 
 /** A member of an earlier state version would store an exact name, but could not read it. */

@@ -22,3 +22,10 @@ test("the oldest hundredth is forgotten at once", () => {
   for (let index = 0; index <= 200; index++) removed.add({ name: `n${index}`, tokenId: `T${index}`, index });
   expect(["n0", "n1", "n2", "n200"].filter((name) => removed.has({ name }))).toEqual(["n2", "n200"]);
 });
+
+test("a removal is recent only while its certificate may be valid", () => {
+  const dayMs = 86_400_000;
+  const removed = new RemovedNodes();
+  for (const day of [1, 1, 50]) removed.noteRemoval(day * dayMs);
+  expect([50, 91, 92, 141].map((day) => removed.recentCount(day * dayMs))).toEqual([3, 3, 1, 0]);
+});

@@ -9,6 +9,10 @@ import { RowMap, type Rows } from "../core/row-map.ts";
 /** The first state version that remembers removed client nodes. */
 export const REMOVED_NODES_VERSION = 6;
 
+const DAY_MS = 86_400_000;
+/** The days for which the certificate of a node is valid. */
+const CERTIFICATE_DAYS = 90;
+
 /** A client node whose token was deleted. */
 export interface RemovedNode extends Required<CertifiedNode> {
   /** The index of the log entry that deleted the token. */
@@ -20,6 +24,8 @@ export class RemovedNodes {
   readonly #byToken = new RowMap<string, RemovedNode>();
   readonly #named = new Attachments<string>();
   readonly #countMax: number;
+  /** The removals that this process has applied, by their day. A row has no time, so this is no part of the replicated state. */
+  readonly #countByDay = new Map<number, number>();
 
   constructor(countMax: number = LIMITS.removedNodesMax) {
     this.#countMax = countMax;
@@ -50,6 +56,19 @@ export class RemovedNodes {
     for (const { tokenId } of oldest) this.#delete(tokenId);
   }
 
+  /** Counts a removal that has happened at this time. */
+  noteRemoval(wallMs: number): void {
+    const today = dayOf(wallMs);
+    this.#countByDay.set(today, (this.#countByDay.get(today) ?? 0) + 1);
+    for (const day of this.#countByDay.keys()) if (day < today - CERTIFICATE_DAYS) this.#countByDay.delete(day);
+  }
+
+  /** Returns the number of noted removals whose certificates may still be valid at this time. */
+  recentCount(wallMs: number): number {
+    const firstDay = dayOf(wallMs) - CERTIFICATE_DAYS;
+    return this.#countByDay.entries().reduce((sum, [day, count]) => (day < firstDay ? sum : sum + count), 0);
+  }
+
   #delete(tokenId: string): void {
     const node = this.#byToken.get(tokenId);
     if (node === undefined) return;
@@ -61,4 +80,8 @@ export class RemovedNodes {
 /** The id breaks a tie, because the order of the rows depends on when a member has loaded its state. */
 function compareAge(a: RemovedNode, b: RemovedNode): number {
   return a.index - b.index || compareText(a.tokenId, b.tokenId);
+}
+
+function dayOf(wallMs: number): number {
+  return Math.floor(wallMs / DAY_MS);
 }

@@ -66,8 +66,8 @@ export interface StateSizes {
   readonly total: Amounts;
   readonly tokens: { readonly count: number; readonly bytes: number };
   readonly machines: { readonly count: number; readonly bytes: number };
-  /** The number of removed client nodes that the state remembers. */
-  readonly removedNodeCount: number;
+  /** The removals of client nodes that this member has seen, and whose certificates may still be valid at the time given to `sizes`. */
+  readonly recentRemovalCount: number;
   /** The number of claims of each lock for which somebody waits. */
   readonly claimCounts: readonly number[];
   /** The instances of each service, and the size of their definitions. */

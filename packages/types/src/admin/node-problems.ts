@@ -14,7 +14,7 @@ export const NODE_PROBLEMS = Object.freeze({
   stateFull: "warning",
   /** An owner uses at least 80 % of its quota. */
   quota: "warning",
-  /** The cluster uses at least 80 % of a limit: of its state, leases, locks, request ids, tokens, records of machines, or removed nodes, or of one service or lock. */
+  /** The cluster uses at least 80 % of a limit: of its state, leases, locks, request ids, tokens, records of machines, or recently removed nodes, or of one service or lock. */
   limit: "warning",
   /** Members on different machines have the same name. */
   sameName: "warning",

@@ -365,7 +365,8 @@ export const LIMITS = Object.freeze({
   tokensBytesMax: 8 * MIB,
   /**
    * Number of removed client nodes whose certificates the servers refuse. Beyond the limit, the oldest removals are forgotten, which
-   * matters only if their certificates have not expired.
+   * matters only if their certificates have not expired. A server warns when it has seen 80 % of this number within 90 days, and since
+   * its start.
    */
   removedNodesMax: 100_000,
   /** Stored size of all roles. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`. */

@@ -324,8 +324,11 @@ export interface StateReader {
   owners(): IteratorObject<string | null>;
   /** @internal */
   usage(owner: string | null): OwnerUsage;
-  /** @internal */
-  sizes(): StateSizes;
+  /**
+   * @param wallMs - the present time. Without it, no removal is too old to count.
+   * @internal
+   */
+  sizes(wallMs?: number): StateSizes;
 
   /**
    * Returns the outcome of a request that the state machine refused without storing its request id. Because the id is not stored,

@@ -29,7 +29,7 @@ const ACCOUNT_TEXTS: Partial<Record<NodeResource, string>> = {
 
 /** Finds the limits of the replicated state that are nearly reached. */
 export function* limitProblems(
-  { total, tokens, machines, removedNodeCount, claimCounts, services }: StateSizes,
+  { total, tokens, machines, recentRemovalCount, claimCounts, services }: StateSizes,
   stateBytesMax: number,
 ): Generator<Finding> {
   // A state beyond its limit has the problem `stateFull`.
@@ -58,10 +58,11 @@ export function* limitProblems(
       "At that limit, the catalog takes no further nodes or metadata. Remove the machines that are gone with `dister node rm`.",
     );
   }
-  if (isNear(removedNodeCount, LIMITS.removedNodesMax)) {
+  // The state forgets the oldest removals by itself, which does no harm once their certificates have expired.
+  if (isNear(recentRemovalCount, LIMITS.removedNodesMax)) {
     yield limit(
-      `The cluster refuses the certificates of ${countText(removedNodeCount, "removed client node")}, and can remember ${numberText(LIMITS.removedNodesMax)}`,
-      "At that limit, the oldest removals are forgotten. That matters only if their certificates have not expired. Replacing the CA ends them all.",
+      `The certificates of ${countText(recentRemovalCount, "removed client node")} may still be valid, and the cluster can refuse ${numberText(LIMITS.removedNodesMax)}`,
+      "Beyond that limit, the machines that were removed first can connect again, though without their tokens. To end their certificates, run `dister cert rotate`, and restart the servers one at a time.",
     );
   }
   // Those who see problems need not have the right to read keys, so the title names no lock.

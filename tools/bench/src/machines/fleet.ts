@@ -6,6 +6,7 @@ import {
   DAEMON_COUNT,
   groupOf,
   idlePlan,
+  locksOf,
   MARKER,
   type MachinePlan,
   planOf,
@@ -156,11 +157,21 @@ export class Fleet {
     const { site, processes } = this.#parts;
     const { fate } = plan;
     const kind = plan.number < DAEMON_COUNT ? "daemon" : this.#parts.kind;
-    let host = this.hosts.findLast(({ options }) => options.kind === kind && options.fate === fate);
+    const hasLocks = kind !== "daemon" && locksOf(plan).length > 0;
+    let host = this.hosts.findLast(
+      ({ options }) => options.kind === kind && options.fate === fate && options.hasLocks === hasLocks,
+    );
     if (host === undefined || host.plans.length === MACHINES_PER_HOST) {
       const at = this.#hostCount++;
       // The first host has the daemons.
-      host = new Host(processes, { kind, fate, name: `host${at}`, root: site.roots.nodes, isProfiled: at === 1 });
+      host = new Host(processes, {
+        kind,
+        fate,
+        hasLocks,
+        name: `host${at}`,
+        root: site.roots.nodes,
+        isProfiled: at === 1,
+      });
       this.hosts.push(host);
     }
     host.plans.push(plan);

@@ -14,6 +14,8 @@ interface HostOptions {
   readonly root: string;
   readonly kind: NodeKind;
   readonly fate: MachinePlan["fate"];
+  /** Machines with locks have their own hosts. Otherwise their renewals would wait for the event loop of 500 other machines. */
+  readonly hasLocks: boolean;
   readonly isProfiled: boolean;
 }
 

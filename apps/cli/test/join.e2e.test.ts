@@ -59,7 +59,8 @@ describe("a cluster of four lines", () => {
     const files = () => [one, two, agent].map((machine) => machine.read("dister.json") + machine.read("node.token"));
     const before = files();
     for (const machine of [one, two, agent]) {
-      const { code, err } = await machine.start();
+      const { code, out, err } = await machine.start();
+      expect(out).not.toContain("dister_join_");
       expect({ code, err }).toEqual({ code: 0, err: expect.not.stringMatching(/wrote|started/) });
     }
     expect(files()).toEqual(before);

@@ -118,7 +118,7 @@ describe.skipIf(!canBootMachines())("under systemd", () => {
     }
     await Promise.all(servers.map((machine) => machine.sh("systemctl restart disterd")));
     for (const waiting of joins) expect(await waiting.ended).toMatchObject({ code: 0 });
-    await web.sh((await vm1.sh("dister init")).match(/dister join <<< \S+/g)![2]!);
+    await web.sh(await invite("client"));
     await expectData(vm1, vm2, vm3, web);
     await expectShopAt("10.41.0.21");
   });

@@ -39,6 +39,9 @@ const OTHER_CA =
 const INVALID_GROUP =
   "--group must have the form of a host name, because it is one in the certificates. Use letters, digits, dashes, underscores, and dots, as in acme-prod";
 
+/** The invitations that the only server of a cluster prints. */
+const FIRST_ROLES = ["server", "server", "client"] as const;
+
 export interface InitOptions extends MachineOptions {
   readonly group?: string;
 }
@@ -75,19 +78,13 @@ export async function init(options: InitOptions, io: Io, daemon: Program, applic
   await using admin = service.connect(readText(rootToken).trim());
   if (!(await hasValidToken(machine.paths.nodeToken, service))) await joinItself(admin, machine, service);
   await service.waitFor(() => unrecordedAddress(admin, machine));
+  // The command is repeated for each upgrade, which must not put the secrets for two more servers into a log.
+  const isAlone = (await statusOf(admin)).members.length === 1;
   const invitations = [];
-  for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
-  const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token, options)}`);
+  for (const role of isAlone ? FIRST_ROLES : []) invitations.push(await admin.nodes.invite({ role }));
+  const lines = invitations.map(({ token }) => `  ${joinLine(token, options)}`);
   const text = [
-    `${machine.name} is running. One machine is a complete cluster.`,
-    "To add machines, run these lines there. Each works once, for an hour; dister invite prints more.",
-    "",
-    "On the second server:",
-    second,
-    "On the third server:",
-    third,
-    "On a client node:",
-    client,
+    `${machine.name} is running. ${isAlone ? invitationText(lines) : "To add a machine, run dister invite."}`,
     "",
     `Keep a copy of the files in ${configDirectory} in a safe place. To manage the cluster from here:`,
     machine.clientVariables.length === 0
@@ -100,12 +97,31 @@ export async function init(options: InitOptions, io: Io, daemon: Program, applic
   };
 }
 
-/** Invitations contain the addresses in the membership. Returns a reason to wait while this node has an old address there. */
-async function unrecordedAddress(admin: Client, { config }: Machine): Promise<string | undefined> {
+function invitationText([second, third, client]: readonly string[]): string {
+  return [
+    "One machine is a complete cluster.",
+    "To add machines, run these lines there. Each works once, for an hour; dister invite prints more.",
+    "",
+    "On the second server:",
+    second,
+    "On the third server:",
+    third,
+    "On a client node:",
+    client,
+  ].join("\n");
+}
+
+async function statusOf(admin: Client) {
   const { node, raft } = await admin.status();
   // The reply contains the whole status of Raft, although its public type names only a part.
   const { membership } = (raft ?? {}) as { membership?: Membership };
-  const recorded = membership?.members.find(({ id }) => id === node.id)?.address;
+  return { node, members: membership?.members ?? [] };
+}
+
+/** Invitations contain the addresses in the membership. Returns a reason to wait while this node has an old address there. */
+async function unrecordedAddress(admin: Client, { config }: Machine): Promise<string | undefined> {
+  const { node, members } = await statusOf(admin);
+  const recorded = members.find(({ id }) => id === node.id)?.address;
   const hasHost = !config?.Ip || recorded?.host === config.Ip;
   const hasPort = recorded?.ports.api === node.ports.api;
   return hasHost && hasPort ? undefined : "the cluster has not recorded its new address yet";

@@ -4,7 +4,7 @@ import type { ProbeResult } from "@dister/health";
 import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { NO_LOGGER, type Service } from "@dister/types";
-import { hexIdOf } from "@dister/types/internal";
+import { type Check, DEFAULT_PORTS, hexIdOf } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
@@ -15,6 +15,7 @@ import { CONNECTIONS_PER_SECOND } from "./port-watch.ts";
 
 const OPEN: ProbeResult = { ok: true, answered: true, latencyMs: 1, output: "" };
 const REFUSED: ProbeResult = { ...OPEN, ok: false, failure: "refused" };
+const SILENT: ProbeResult = { ...OPEN, ok: false, answered: false, failure: "timeout" };
 
 function serviceAt(ports: readonly number[], more: (port: number) => object = () => ({})): Service {
   const instances = ports.map((port) => ({ id: `p${port}`, host: "192.0.2.1", port, checks: [], ...more(port) }));
@@ -23,9 +24,9 @@ function serviceAt(ports: readonly number[], more: (port: number) => object = ()
 
 /** A node that has lost its leader at the time at which it is created. */
 class Node {
-  readonly connections: { port: number; atMs: number }[] = [];
-  /** By port; all others are open. */
-  readonly results = new Map<number, ProbeResult>();
+  readonly connections: { host: string; port: number; atMs: number }[] = [];
+  /** By port or by host; all others are open. */
+  readonly results = new Map<number | string, ProbeResult>();
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
@@ -37,9 +38,9 @@ class Node {
     const { clock } = this;
     const startMs = clock.nowMs();
     this.service = service;
-    const connect = async ({ port }: { port?: number | undefined }): Promise<ProbeResult> => {
-      this.connections.push({ port: port!, atMs: clock.nowMs() - startMs });
-      return this.results.get(port!) ?? OPEN;
+    const connect = async ({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> => {
+      this.connections.push({ host: host!, port: port!, atMs: clock.nowMs() - startMs });
+      return this.results.get(host!) ?? this.results.get(port!) ?? OPEN;
     };
     this.corrections = new Corrections({
       checker: { connect, vote: () => this.vote },
@@ -161,12 +162,103 @@ test("the result of an own check counts only for the definition that the node ha
   expect(node.ask()).toEqual([]);
 });
 
-test("MySQL gets no connections", async () => {
-  const checks = (port: number) => (port === 3307 ? { checks: [{ type: "mysql", user: "u" }] } : {});
-  const node = new Node(serviceAt([80, 3306, 3307], checks));
-  node.ask();
-  await node.pass(16_000);
-  expect(new Set(node.connections.map(({ port }) => port))).toEqual(new Set([80]));
+test("MySQL gets no connections, even at the port of a node", async () => {
+  const checks = (port: number) => (port > 3306 ? { checks: [{ type: "mysql", user: "u" }] } : {});
+  for (const [ports, connected] of [
+    [[80, 3306, 3307], new Set([80, DEFAULT_PORTS.raft])],
+    [[80, DEFAULT_PORTS.raft], new Set([80])],
+  ] as const) {
+    const node = new Node(serviceAt(ports, checks));
+    node.ask();
+    await node.pass(16_000);
+    expect(new Set(node.connections.map(({ port }) => port))).toEqual(connected);
+  }
+});
+
+describe("with MySQL on two machines", () => {
+  const [NEAR, FAR] = ["192.0.2.1", "192.0.2.2"];
+  const MINUTE_MS = 60_000;
+
+  /** Returns a node that is up to date, and whose second machine answers in this way. */
+  async function upToDate(far: ProbeResult): Promise<Node> {
+    const more = (port: number) => (port === 3307 ? { host: FAR, checks: [{ type: "mysql", user: "u" }] } : {});
+    const node = new Node(serviceAt([3306, 3307], more));
+    node.isFresh = true;
+    node.results.set(NEAR, REFUSED).set(FAR, far);
+    await use(node, MINUTE_MS);
+    return node;
+  }
+
+  async function use(node: Node, ms: number): Promise<void> {
+    for (let passedMs = 0; passedMs < ms; passedMs += MINUTE_MS) {
+      node.ask();
+      await node.pass(MINUTE_MS);
+    }
+  }
+
+  async function inOutage(node: Node, far: ProbeResult): Promise<(number | undefined)[]> {
+    node.isFresh = false;
+    node.results.set(FAR, far);
+    await node.pass(16_000);
+    return node.ask();
+  }
+
+  test.each([
+    ["accepted", OPEN],
+    ["refused", REFUSED],
+  ])("a machine that has %s a connection leaves for as long as it is silent", async (_how, answer) => {
+    const node = await upToDate(answer);
+    expect(await inOutage(node, SILENT)).toEqual([3306]);
+    await use(node, 30 * MINUTE_MS);
+    expect(await inOutage(node, { ...SILENT, failure: "unreachable" })).toEqual([3306]);
+    expect(await inOutage(node, answer)).toEqual([3306, 3307]);
+  });
+
+  test("an instance stays if only the node on its machine stops", async () => {
+    expect(await inOutage(await upToDate(OPEN), REFUSED)).toEqual([3306, 3307]);
+  });
+
+  test("an instance stays if a firewall has always hidden the other port, until that port has answered", async () => {
+    const node = await upToDate(SILENT);
+    expect(await inOutage(node, SILENT)).toEqual([3306, 3307]);
+    await inOutage(node, REFUSED);
+    expect(await inOutage(node, SILENT)).toEqual([3306]);
+  });
+
+  test("an instance stays if a firewall has hidden the other port since long before the outage", async () => {
+    const node = await upToDate(OPEN);
+    node.results.set(FAR, SILENT);
+    await use(node, 11 * MINUTE_MS);
+    expect(await inOutage(node, SILENT)).toEqual([3306, 3307]);
+  });
+
+  test("a machine leaves although the last connection before the outage was already too late", async () => {
+    const node = await upToDate(OPEN);
+    node.results.set(FAR, SILENT);
+    await use(node, 9 * MINUTE_MS);
+    await node.pass(25_000);
+    expect(node.connections.filter(({ host }) => host === FAR)).toHaveLength(2);
+    expect(await inOutage(node, SILENT)).toEqual([3306]);
+  });
+
+  test("both instances stay if the node is cut off from both", async () => {
+    const node = await upToDate(OPEN);
+    node.results.set(NEAR, SILENT);
+    expect(await inOutage(node, SILENT)).toEqual([3306, 3307]);
+  });
+
+  test("a node that is up to date connects every ten minutes, until nobody asks or it stops", async () => {
+    const [unused, stopped] = [await upToDate(OPEN), await upToDate(OPEN)];
+    await use(unused, 34 * MINUTE_MS);
+    expect(unused.connections.filter(({ host }) => host === FAR)).toHaveLength(4);
+    await unused.pass(21 * MINUTE_MS);
+    stopped.corrections.stop();
+    for (const node of [unused, stopped]) {
+      node.connections.length = 0;
+      await node.pass(21 * MINUTE_MS);
+      expect(node.connections).toEqual([]);
+    }
+  });
 });
 
 test("a node makes no connection outside Checks.targets, and such an instance stays", async () => {

@@ -2,6 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Logger, Service, Timer } from "@dister/types";
 import type { CorrectionsReport } from "@dister/types/internal";
 import { Outage, type OutageParts } from "./outage.ts";
+import { watchedAddress } from "./watched-address.ts";
+import { needsWitness, Witnesses } from "./witnesses.ts";
 
 /** The age of the state from which a node corrects its answers, in milliseconds. An election takes far less. */
 const STALE_MS = 10_000;
@@ -25,12 +27,13 @@ interface CorrectionsParts extends OutageParts {
 /**
  * Corrects the answers of DNS and of balancing while the state of this node is stale, by what the node can see itself.
  *
- * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it only notes the names), in an *outage*
- * (`#outage` is set), or *stopped*. Nothing that it has seen outlasts an outage.
+ * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it notes the names, and surveys the witnesses), in an *outage*
+ * (`#outage` is set), or *stopped*. No correction outlasts an outage.
  */
 export class Corrections {
   readonly #parts: CorrectionsParts;
   readonly #startMs: number;
+  readonly #witnesses: Witnesses;
   /** The names that were asked for since `#askedSinceMs`, and in the period before. */
   #asked = new Set<string>();
   #askedBefore = new Set<string>();
@@ -44,6 +47,7 @@ export class Corrections {
 
   constructor(parts: CorrectionsParts) {
     this.#parts = parts;
+    this.#witnesses = new Witnesses({ ...parts, connect: (address) => parts.checker.connect(address) });
     this.#startMs = parts.clock.nowMs();
     this.#askedSinceMs = this.#startMs;
   }
@@ -70,6 +74,7 @@ export class Corrections {
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+    this.#witnesses.endSurvey();
     this.#outage?.end();
     this.#outage = undefined;
   }
@@ -93,16 +98,24 @@ export class Corrections {
     if (this.#isStopped) return;
     const staleMs = this.#staleMs;
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
-    if (this.#outage === undefined) this.#forgetOldNames();
-    else this.#logChanges();
+    if (this.#outage === undefined) {
+      this.#forgetOldNames();
+      this.#surveyWitnesses();
+    } else this.#logChanges();
     const delayMs = Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs);
     const isIdle = this.#asked.size + this.#askedBefore.size === 0;
     this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
   }
 
+  #surveyWitnesses(): void {
+    const instances = this.#askedServices().flatMap((service) => service.instances.filter(needsWitness));
+    this.#witnesses.survey(instances.flatMap(watchedAddress));
+  }
+
   #beginOutage(): void {
     this.#parts.logger.warn("the state is stale, correcting answers by own checks and connections");
-    this.#outage = new Outage(this.#parts, () => --this.#lastIndex);
+    this.#witnesses.endSurvey();
+    this.#outage = new Outage(this.#parts, this.#witnesses, () => --this.#lastIndex);
     this.#outage.watch(this.#askedServices());
     this.#logged = { report: NO_CORRECTIONS, atMs: this.#parts.clock.nowMs() };
   }

@@ -1,16 +1,16 @@
 import { checkKey, instanceKey, zoneOf } from "@dister/model/services";
 import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
-import { isOwnMachine } from "@dister/types/internal/addresses";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Checker } from "../health/checker.ts";
-import { type Correction, correct, getsTraffic, type OwnResult, type Seen } from "./correct.ts";
-import { type Address, PortWatch } from "./port-watch.ts";
+import { type Correction, correct, type OwnResult, type PortState, type Seen } from "./correct.ts";
+import { PortWatch } from "./port-watch.ts";
+import { watchedAddress } from "./watched-address.ts";
+import { needsWitness, WITNESS_PORT, type Witnesses } from "./witnesses.ts";
 
 /** For how long the corrections of a service are used before they are computed again, in milliseconds. */
 const REUSE_MS = 250;
 /** The versions of one service that are kept. Each token has its own copy on a client node, and an outage can stop them apart. */
 const VERSIONS_MAX = 4;
-const MYSQL_PORT = 3306;
 
 export interface OutageParts {
   /** The checker of this node's agent. */
@@ -32,22 +32,24 @@ export class Outage {
   readonly #parts: OutageParts;
   readonly #nextIndex: () => number;
   readonly #ports: PortWatch;
+  readonly #witnesses: Witnesses;
   /** By the name of the service, and then by its stored `modifyIndex`. */
   readonly #known = new Map<string, Map<number, Corrected & { readonly atMs: number }>>();
 
   /** @param nextIndex - returns a `modifyIndex` that no service has had. */
-  constructor(parts: OutageParts, nextIndex: () => number) {
+  constructor(parts: OutageParts, witnesses: Witnesses, nextIndex: () => number) {
     this.#parts = parts;
+    this.#witnesses = witnesses;
     this.#nextIndex = nextIndex;
-    this.#ports = new PortWatch({ ...parts, connect: (address) => parts.checker.connect(address) });
+    this.#ports = new PortWatch({ ...parts, connect: (address) => witnesses.connect(address) });
   }
 
   /** Starts the connections to the instances of these services, first to those in the zone of this node. */
   watch(services: readonly Service[]): void {
     const zone = this.#parts.zone();
-    const instances = services.flatMap((service) => service.instances).filter(mayConnect);
+    const instances = services.flatMap((service) => service.instances);
     const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
-    this.#ports.add(near.flatMap(addressOf), far.flatMap(addressOf));
+    this.#ports.add(near.flatMap(watchedAddress), far.flatMap(watchedAddress));
   }
 
   /** Returns the same service object for as long as its corrections stay the same. */
@@ -70,13 +72,22 @@ export class Outage {
   }
 
   #seen(service: string, instance: ServiceInstance): Seen {
-    const { id, agent, definedIndex, checkStates, host, port, local } = instance;
+    const { id, agent, definedIndex, checkStates } = instance;
     const checks = (agent === undefined ? [] : checkStates).map((check) => {
       const vote = this.#parts.checker.vote(checkKey(instanceKey({ service, id }), check.id));
       return vote?.definedIndex === definedIndex ? resultOf(vote) : undefined;
     });
-    const hasAddress = host !== undefined && port !== undefined && local === undefined;
-    return { checks, port: hasAddress ? this.#ports.stateOf({ host, port }) : undefined };
+    return { checks, port: this.#portState(instance) };
+  }
+
+  #portState(instance: ServiceInstance): PortState | undefined {
+    const { host, port, local } = instance;
+    if (host === undefined || port === undefined || local !== undefined) return undefined;
+    if (needsWitness(instance)) {
+      return this.#witnesses.stateAfter(host, this.#ports.lastAnswer({ host, port: WITNESS_PORT }));
+    }
+    const answer = this.#ports.lastAnswer({ host, port });
+    return answer && (answer === "accepted" ? "open" : "closed");
   }
 
   /** The indexes of DNS and of balancing read a service again when its `modifyIndex` is new to them. */
@@ -86,17 +97,6 @@ export class Outage {
     const instances = stored.instances.map((instance) => byId.get(instance.id) ?? instance);
     return { ...stored, instances, modifyIndex: this.#nextIndex() };
   }
-}
-
-/** MySQL gets no connections, because it blocks a host after 100 bare ones. */
-function mayConnect(instance: ServiceInstance): boolean {
-  const isMysql = instance.port === MYSQL_PORT || instance.checks.some(({ type }) => type === "mysql");
-  return getsTraffic(instance) && instance.local === undefined && !isMysql;
-}
-
-/** Empty for an instance without an address, and for one at loopback, which only a check with the right `checks` may probe. */
-function addressOf({ host, port }: ServiceInstance): Address[] {
-  return host && port && !isOwnMachine(host) ? [{ host, port }] : [];
 }
 
 function resultOf({ status, warning, cause = "answered" }: ObserverReport): OwnResult | undefined {

@@ -2,7 +2,6 @@ import type { ProbeResult } from "@dister/health";
 import type { Clock, Rng, Timer } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { PacedQueue } from "../health/paced-queue.ts";
-import type { PortState } from "./correct.ts";
 
 /** The shortest time between two connections of one node to one port, in milliseconds. */
 const PERIOD_MS_MIN = 5_000;
@@ -20,7 +19,10 @@ export interface Address {
   readonly port: number;
 }
 
-interface PortWatchParts {
+/** What a connection has found. A refusal comes from a machine that is there. */
+export type PortAnswer = "accepted" | "refused" | "silent";
+
+export interface PortWatchParts {
   readonly connect: (address: Address) => Promise<ProbeResult>;
   readonly machineCount: () => number;
   readonly clock: Clock;
@@ -29,27 +31,30 @@ interface PortWatchParts {
 
 interface Port {
   readonly address: Address;
-  state: PortState | undefined;
+  answer: PortAnswer | undefined;
   timer: Timer;
 }
 
 /**
- * Connects to ports again and again, for the time of one outage. Each port waits for its timer, and then for its turn in the queue.
+ * Connects to ports again and again. Each port waits for its timer, and then for its turn in the queue.
  * Instances with the same address share a port.
  */
 export class PortWatch {
   readonly #parts: PortWatchParts;
   readonly #ports = new Map<string, Port>();
   readonly #queue: PacedQueue;
+  readonly #repeatMsMin: number;
 
-  constructor(parts: PortWatchParts) {
+  /** @param repeatMsMin - lengthens the time between two connections to a port, but does not delay the first. */
+  constructor(parts: PortWatchParts, repeatMsMin = 0) {
+    this.#repeatMsMin = repeatMsMin;
     this.#parts = parts;
     this.#queue = new PacedQueue(parts.clock, CONNECTIONS_PER_SECOND, (key) => this.#connect(key));
   }
 
   /** Undefined before the first result, and for an address that checks may not use. */
-  stateOf({ host, port }: Address): PortState | undefined {
-    return this.#ports.get(writtenAddress(host, port))?.state;
+  lastAnswer({ host, port }: Address): PortAnswer | undefined {
+    return this.#ports.get(writtenAddress(host, port))?.answer;
   }
 
   /**
@@ -61,6 +66,15 @@ export class PortWatch {
     for (const address of near) this.#add(address, 0);
     const waitMs = ((this.#ports.size - before) * 1_000) / CONNECTIONS_PER_SECOND;
     for (const address of far) this.#add(address, waitMs);
+  }
+
+  keepOnly(addresses: readonly Address[]): void {
+    const kept = new Set(addresses.map(({ host, port }) => writtenAddress(host, port)));
+    for (const [key, { timer }] of this.#ports) {
+      if (kept.has(key)) continue;
+      timer.cancel();
+      this.#ports.delete(key);
+    }
   }
 
   stop(): void {
@@ -76,7 +90,7 @@ export class PortWatch {
     const key = writtenAddress(address.host, address.port);
     if (this.#ports.has(key) || this.#ports.size >= PORTS_MAX) return;
     const timer = this.#plan(key, waitMs + this.#parts.rng.next() * this.#periodMs);
-    this.#ports.set(key, { address, state: undefined, timer });
+    this.#ports.set(key, { address, answer: undefined, timer });
   }
 
   #plan(key: string, delayMs: number): Timer {
@@ -84,17 +98,20 @@ export class PortWatch {
   }
 
   #connect(key: string): boolean {
-    const port = this.#ports.get(key)!;
-    port.timer = this.#plan(key, this.#periodMs);
+    const port = this.#ports.get(key);
+    if (port === undefined) return false;
+    port.timer.cancel();
+    port.timer = this.#plan(key, Math.max(this.#periodMs, this.#repeatMsMin));
     void this.#parts.connect(port.address).then((result) => {
-      port.state = stateAfter(result);
+      port.answer = answerOf(result);
     });
     return true;
   }
 }
 
 /** Any other failure is one of this node, such as a lack of file descriptors, and says nothing about the port. */
-function stateAfter({ ok, failure }: ProbeResult): PortState | undefined {
-  if (ok) return "open";
-  return failure === "refused" || failure === "timeout" || failure === "unreachable" ? "closed" : undefined;
+export function answerOf({ ok, failure }: ProbeResult): PortAnswer | undefined {
+  if (ok) return "accepted";
+  if (failure === "refused") return "refused";
+  return failure === "timeout" || failure === "unreachable" ? "silent" : undefined;
 }

@@ -1,5 +1,5 @@
 import { compareText } from "@dister/model/collections";
-import type { KvRecord } from "@dister/types";
+import type { KvRecord, Membership } from "@dister/types";
 import {
   type Amounts,
   byResource,
@@ -8,6 +8,7 @@ import {
   RESOURCE_NAMES,
   RESOURCES,
   type Resource,
+  stateVersionOf,
 } from "@dister/types/internal";
 import { busy, Rejection } from "./command.ts";
 import { FullnessRanking } from "./fullness-ranking.ts";
@@ -32,6 +33,17 @@ export type Tally = Pick<Ledger, "add">;
 type Overrides = (owner: string) => Partial<Amounts> | undefined;
 type Defaults = (resource: Resource) => number;
 
+interface Writer {
+  /** Who writes. Another caller can fill only half of the owner's quota, so that it cannot block the owner. */
+  readonly caller: Owner;
+  /** True for a write that only takes a lock or holds an election. */
+  readonly mayUseReserve?: boolean;
+}
+
+/** The reserve for locks lies beyond the quota of bytes, and is this part of it. */
+const LOCK_RESERVE_PART = 0.1;
+/** The first state version with that reserve. */
+const LOCK_RESERVE_VERSION = 6;
 const NOTHING: Amounts = byResource(() => 0);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
@@ -110,13 +122,15 @@ export class Ledger {
 
   /**
    * Throws if `amount` more of a resource would exceed the owner's quota, or the total for all owners.
-   * @param caller - who writes. Another caller can fill only half of the owner's quota, so that it cannot block the owner.
    * @throws Rejection `DISTER_ERR_QUOTA` for the quota, `DISTER_ERR_BUSY` for the total.
    */
-  assertRoom(owner: Owner, resource: Resource, amount: number, caller: Owner = owner): void {
+  assertRoom(owner: Owner, resource: Resource, amount: number, writer: Writer = { caller: owner }): void {
     const { what, total } = RESOURCES[resource];
     const used = this.used(owner)[resource];
-    const limit = Math.floor(this.quota(owner, resource) / (caller === owner ? 1 : 2));
+    const { caller, mayUseReserve } = writer;
+    const quota = this.quota(owner, resource);
+    const reserve = mayUseReserve && resource === "bytes" ? quota * LOCK_RESERVE_PART : 0;
+    const limit = Math.floor(caller === owner ? quota + reserve : quota / 2);
     if (owner !== undefined && used + amount > limit) {
       const named = caller === owner ? what : `${what} (another caller can fill only half)`;
       throw new Rejection("DISTER_ERR_QUOTA", { owner, resource, what: named, used, amount, limit });
@@ -158,16 +172,23 @@ export class Demand {
    * is always allowed.
    * @throws Rejection as {@link Ledger.assertRoom}.
    */
-  assertRoom({ state, caller }: { readonly state: LedgerState; readonly caller: Owner }): void {
+  assertRoom(
+    { state, caller }: { readonly state: LedgerState; readonly caller: Owner },
+    { mayUseReserve = false } = {},
+  ): void {
     for (const { owner, resource, amount } of this.#parts) {
       const takenOver = Math.max(0, -(this.#part(undefined, resource)?.amount ?? 0));
-      if (amount > takenOver) state.ledger.assertRoom(owner, resource, amount, caller);
+      if (amount > takenOver) state.ledger.assertRoom(owner, resource, amount, { caller, mayUseReserve });
     }
   }
 
   #part(owner: Owner, resource: Resource) {
     return this.#parts.find((part) => part.owner === owner && part.resource === resource);
   }
+}
+
+export function hasLockReserve({ membership }: { readonly membership: Membership | undefined }): boolean {
+  return stateVersionOf(membership) >= LOCK_RESERVE_VERSION;
 }
 
 /** Estimates the memory of a string in bytes. A single non-ASCII character can make every character take two bytes. */

@@ -31,7 +31,7 @@ export class TxnPlan {
   }
 
   /** @throws Rejection */
-  assertPossible(operations: readonly TxnOperation[]): void {
+  assertPossible(operations: readonly TxnOperation[], room: { readonly mayUseReserve: boolean }): void {
     const { state, caller } = this.#context;
     for (const operation of operations) this.#add(operation);
     if (this.#ttlMs !== undefined)
@@ -44,7 +44,7 @@ export class TxnPlan {
       const others = state.locks.countOfLease(id) + state.services.countOfLease(id);
       if (lease?.isImplicit && count + others === 0 && !this.#claimants.has(id)) countLease(this.#demand, lease, -1);
     }
-    this.#demand.assertRoom(this.#context);
+    this.#demand.assertRoom(this.#context, room);
   }
 
   #add(operation: TxnOperation): void {

@@ -37,7 +37,12 @@ export interface RunOptions {
 }
 
 /** A reply, with what its call has asked. */
-type Received = SubscriptionReply & { readonly isAsked: boolean; readonly added: readonly Target[] };
+interface Received extends SubscriptionReply {
+  readonly isAsked: boolean;
+  readonly added: readonly Target[];
+  /** When the server made the reply, as far as the node knows: when it asked, or when its wait ended. */
+  readonly madeMs: number;
+}
 
 /**
  * The calls of one subscription at one server. One call waits for changes. Beside it, at most one *asks*: it changes the set, or
@@ -130,8 +135,9 @@ export class SubscriptionRun {
   }
 
   async #call(call: Pick<SubscriptionCall, "ask" | "open">): Promise<void> {
-    const { servers, server, id, onFailed } = this.#options;
+    const { servers, clock, server, id, onFailed } = this.#options;
     const waitMs = call.ask === undefined ? SUBSCRIPTION_WAIT_MS : 0;
+    const sentMs = clock.nowMs();
     let reply: SubscriptionReply;
     try {
       const body = Buffer.from(JSON.stringify({ id, logId: this.#logId, ...call } satisfies SubscriptionCall));
@@ -142,14 +148,16 @@ export class SubscriptionRun {
       this.end();
       return onFailed(error);
     }
-    if (call.ask === undefined) this.#isWaiting = false;
-    this.#early.set(reply.number, { ...reply, added: call.ask?.add ?? [], isAsked: call.ask !== undefined });
+    const isAsked = call.ask !== undefined;
+    if (!isAsked) this.#isWaiting = false;
+    const madeMs = isAsked ? sentMs : clock.nowMs();
+    this.#early.set(reply.number, { ...reply, added: call.ask?.add ?? [], isAsked, madeMs });
     while (!this.#isEnded && this.#early.has(this.#replyCount + 1)) this.#take(this.#early.get(++this.#replyCount)!);
     this.#continue();
   }
 
-  #take({ number, logId, items, refused, added, isAsked }: Received): void {
-    const { clock, onUpdate, onRefused } = this.#options;
+  #take({ number, logId, items, refused, added, isAsked, madeMs }: Received): void {
+    const { onUpdate, onRefused } = this.#options;
     const collected = this.#collected;
     const unfinished = this.#unfinished;
     this.#early.delete(number);
@@ -158,7 +166,7 @@ export class SubscriptionRun {
     for (const item of items) this.#collect(item);
     for (const [target, reason] of refused) onRefused(target, reason);
     if (logId === null) {
-      this.#unfinished ??= { sinceMs: clock.nowMs(), added: new Set() };
+      this.#unfinished ??= { sinceMs: madeMs, added: new Set() };
       this.behindSinceMs ??= this.#unfinished.sinceMs;
     } else if (!this.#isEnded) {
       this.#logId = logId;

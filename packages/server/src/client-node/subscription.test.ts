@@ -3,7 +3,7 @@ import { LIMITS, type LogId, type Service, type StateReader } from "@dister/type
 import { describe, expect, it } from "vitest";
 import { Bench, callOf } from "../../test/cache-bench.ts";
 import { SUBSCRIPTION_BYTES, TARGET_BYTES } from "../features/subscriptions/served-subscription.ts";
-import type { Target } from "../peers/subscription-messages.ts";
+import { parseName, type Target } from "../peers/subscription-messages.ts";
 
 const SERVICES = ["web", "Web", "db"];
 const TARGETS: readonly Target[] = ["key a", "key b", "service web", "service db", "named web", "all"];
@@ -59,6 +59,14 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
       () => bench.cache.release(),
       () => [...bench.underway][0]?.deliver(),
       () => [...bench.underway][0]?.deliver(),
+      () => [...bench.underway].at(-1)?.deliver(),
+      () => {
+        const target = pick(TARGETS.filter((one) => one !== "all"));
+        const entry = bench.cache.find("one", target);
+        if (entry === undefined || entry.subscription.size === 1) return;
+        void entry.subscription.remove(entry);
+        if (rng.next() < 0.5) bench.cache.use("one", target);
+      },
       () => bench.cache.find("one", pick(TARGETS))?.subscription.refresh(),
       ...(bench.isSlow ? idsOf(12).map(() => () => deliverOne(bench)) : []),
       () => bench.disconnect(pick(["S", "T"])),
@@ -154,6 +162,62 @@ describe.each(BUSY)("while %s change faster than the connection carries", (_kind
     expect(await readQuiet()).toMatchObject({ value: { value: "new" }, metadata: { cached: true } });
     expect((await readQuiet()).metadata?.stale).toBeUndefined();
   });
+
+  it("the age of a copy includes the time that its replies were on their way", async () => {
+    const { bench, deliver } = await start();
+    const { subscription } = bench.cache.find("one", "key quiet")!;
+    const replacedMs = new Map<LogId, number>();
+    for (const turn of idsOf(20).keys()) {
+      // Each call of `deliver` begins with a change.
+      replacedMs.set(bench.logId, bench.clock.nowMs());
+      await deliver(1, 1_400);
+      if (turn < 12) continue;
+      expect(subscription.ageMs).toBeGreaterThanOrEqual(bench.clock.nowMs() - replacedMs.get(subscription.copy.logId)!);
+    }
+  });
+
+  it("a copy that has always lagged knows its age, and answers in an outage", async () => {
+    const bench = await Bench.start();
+    await change(bench, 1);
+    await bench.put("quiet", "old");
+    bench.isSlow = true;
+    for (const target of ["key quiet" as const, ...targets]) bench.cache.use("two", target);
+    for (const turn of idsOf(20).keys()) {
+      await change(bench, turn + 2);
+      await bench.pass(3_100);
+      await deliverOne(bench);
+    }
+    await bench.cutOff();
+    const { value, metadata } = await bench.reads.kv("quiet", callOf("two"));
+    expect([value?.value, metadata?.stale]).toEqual(["old", true]);
+    expect(metadata?.ageMs).toBeLessThan(40_000);
+  });
+
+  it("a drain waits for the node, which has no waiting call, and ends when the node has the change", async () => {
+    const { bench, deliver } = await start();
+    await bench.register("db", "active");
+    const { subscription } = bench.cache.use("one", "service db")!;
+    await deliver(12, 500);
+    await bench.register("db", "draining");
+    for (const _ of idsOf(12)) {
+      if (subscription.copy.service("db")?.instances[0]?.mode === "active")
+        expect(bench.drain("db").pending).toHaveLength(1);
+      await deliver(1, 2_000);
+    }
+    expect(bench.drain("db")).toMatchObject({ acknowledged: 1, pending: [] });
+  });
+
+  it("a token that loses a right gets no rest of that name, and keeps the other names", async () => {
+    const { bench, deliver } = await start();
+    const { name } = parseName(targets.at(-1)!);
+    await bench.deny("one", name);
+    bench.replies.length = 0;
+    await bench.put("quiet", "new");
+    await deliver(6, 1);
+    expect(bench.replies.flatMap(({ items }) => items.map((item) => item.name))).not.toContain(name);
+    expect(bench.cache.find("one", targets.at(-1)!)).toBeUndefined();
+    expect(bench.cache.find("one", "key quiet")!.subscription.copy.kv("quiet")?.value).toBe("new");
+  });
 });
 
 it("a name costs a server an entry in an index, and no call", async () => {
@@ -213,6 +277,23 @@ it("the name of a node has the machines below it, so that it is no missing name"
   await bench.deliver();
   expect(entry!.subscription.copy.machines().map(({ name }) => name)).toEqual(["A.test", "b.test"]);
 });
+
+it.each(["connected", "cut off"])(
+  "the name of a node gets the machines below it when its own machine is removed while the node is %s",
+  async (state) => {
+    const bench = await Bench.start();
+    for (const name of ["a.test", "Test"])
+      await bench.write({ type: "machineSet", name, address: "192.0.2.9", meta: {} });
+    const entry = bench.cache.use("one", "node test");
+    await bench.reads.ready(entry);
+    if (state === "cut off") await bench.cutOff();
+    await bench.write({ type: "machineDelete", name: "Test" });
+    bench.reachable = ["S"];
+    await bench.pass(2_000);
+    await bench.deliver();
+    expect(entry!.subscription.copy.machines().map(({ name }) => name)).toEqual(["a.test"]);
+  },
+);
 
 it("a name that is still loading keeps no item of a removed name, whose deletion it would miss", async () => {
   const bench = await Bench.start();

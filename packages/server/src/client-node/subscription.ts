@@ -135,7 +135,8 @@ export class Subscription {
 
   /** True if the copy of a target is current, and includes all changes up to `logId`. */
   includes({ state }: Entry, logId: LogId): boolean {
-    return state === "loaded" && this.#parts.heartbeat.isFresh && this.#isCurrent && this.copy.logId >= logId;
+    const isCurrent = this.#parts.heartbeat.isFresh && this.#isFollowing && !this.#isLagging;
+    return state === "loaded" && isCurrent && this.copy.logId >= logId;
   }
 
   /**
@@ -170,13 +171,14 @@ export class Subscription {
     if (following !== this.#pause?.server) this.#endPause();
     if (following !== null && following !== this.#run?.server && this.#pause === undefined) this.#start(following);
     if (following !== null) this.#run?.ask([], minLogId);
-    if (this.#isCurrent) this.#confirmedMs = Math.min(confirmedMs, this.#run!.behindSinceMs ?? confirmedMs);
+    if (this.#isFollowing) this.#confirmedMs = Math.min(confirmedMs, this.#run!.behindSinceMs ?? confirmedMs);
     this.#notify();
   }
 
-  get #isCurrent(): boolean {
+  /** True if the copy gets the changes of the followed server, however late. */
+  get #isFollowing(): boolean {
     const { following, minLogId } = this.#parts.heartbeat;
-    return this.#run?.server === following && this.#run.isLive && this.copy.logId >= minLogId && !this.#isLagging;
+    return this.#run?.server === following && this.#run.isLive && this.copy.logId >= minLogId;
   }
 
   get #isLagging(): boolean {

@@ -1,11 +1,8 @@
-import type { KvRecord, LogId, Service, ServiceInstance, StateReader } from "@dister/types";
+import type { ChangeEvent, LogId, Service, ServiceInstance, StateReader } from "@dister/types";
 import type { InstanceChange, ServiceRecord } from "@dister/types/internal";
 import { type ItemName, parseName } from "../../peers/subscription-messages.ts";
 import { publicInstance, publicMachine, withoutWriters } from "../watches/watch-events.ts";
 import type { ChangedInstances, UnsentItems } from "./unsent-items.ts";
-
-/** A service is sent whole if its changes name more instances than it has, and more than this many. */
-const FEW_INSTANCES = 100;
 
 export type ItemState = Pick<StateReader, "kv" | "service" | "machine" | "appliedLogId">;
 
@@ -43,8 +40,9 @@ export class OutgoingUpdate {
   readonly logId: LogId;
   /** The records are those of the state, and no copies. */
   readonly #items = new Map<ItemName, ServiceRest | { readonly record: object | null }>();
-  /** The size of each value that the state has replaced, and that only updates keep in memory. */
-  readonly #replacedChars = new Map<ItemName, number>();
+  /** The sizes of what the state has replaced, and only updates keep in memory: for each item, by key or by id of the instance. */
+  readonly #replaced = new Map<ItemName, Map<string, number>>();
+  #replacedChars = 0;
 
   constructor(unsent: UnsentItems, state: ItemState) {
     this.logId = state.appliedLogId();
@@ -60,14 +58,22 @@ export class OutgoingUpdate {
   }
 
   get replacedChars(): number {
-    return this.#replacedChars.values().reduce((sum, chars) => sum + chars, 0);
+    return this.#replacedChars;
   }
 
   /** Takes a change that came after the log id. */
-  changed(item: ItemName): void {
-    const rest = this.#items.get(item);
-    if (rest === undefined || !item.startsWith("key ")) return;
-    this.#replacedChars.set(item, (rest as { record: KvRecord | null }).record?.value.length ?? 0);
+  changed(item: ItemName, event: ChangeEvent, texts: RecordTexts): void {
+    if (!this.#items.has(item)) return;
+    const replaced = this.#replaced.getOrInsertComputed(item, () => new Map());
+    // Only the first change replaces a record of this update.
+    const count = (name: string, chars: number): void => {
+      if (replaced.has(name)) return;
+      replaced.set(name, chars);
+      this.#replacedChars += chars;
+    };
+    if (event.type === "kv") count(event.key, event.previous?.value.length ?? 0);
+    if (event.type !== "service") return;
+    for (const { id, previous } of event.instances) if (previous !== null) count(id, texts.ofInstance(previous).length);
   }
 
   /** Forgets the items for which `isKept` is false. */
@@ -90,7 +96,8 @@ export class OutgoingUpdate {
 
   #delete(item: ItemName): void {
     this.#items.delete(item);
-    this.#replacedChars.delete(item);
+    for (const chars of this.#replaced.get(item)?.values() ?? []) this.#replacedChars -= chars;
+    this.#replaced.delete(item);
   }
 }
 
@@ -107,10 +114,7 @@ function textOf(item: ItemName, record: object | null): string {
 }
 
 function restOf(service: Service, changes: ChangedInstances[] | undefined): ServiceRest {
-  const count = changes?.reduce((sum, { length }) => sum + length, 0) ?? 0;
-  // The list of a large service is made only when it is read.
-  const isWhole = changes === undefined || (count > FEW_INSTANCES && count > service.instances.length);
-  return { service, lists: isWhole ? [service.instances] : changes, offset: 0, isWhole };
+  return { service, lists: changes ?? [service.instances], offset: 0, isWhole: changes === undefined };
 }
 
 /** Removes instances of about `charsMax` characters, and returns their item. */

@@ -1,10 +1,11 @@
-import { type Clock, DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
+import { type ChangeEvent, type Clock, DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
 import { type AccountKey, type Accounts, Holding } from "../../dispatch/accounts.ts";
 import { STALLED_MS } from "../../dispatch/call-account.ts";
 import type { LeaseOwners, Policy } from "../../dispatch/policy.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
 import {
   type ItemName,
+  parseName,
   SUBSCRIPTION_REPLY_MS,
   SUBSCRIPTION_WAIT_MS,
   type SubscriptionCall,
@@ -13,8 +14,8 @@ import {
 } from "../../peers/subscription-messages.ts";
 import type { Subscriber } from "../watches/subscribers.ts";
 import { type ItemState, OutgoingUpdate, type RecordTexts } from "./outgoing-update.ts";
-import { addChangedSince, itemsOf, needOf, type TargetState } from "./target-items.ts";
-import { type ChangedInstances, UnsentItems } from "./unsent-items.ts";
+import { addChangedSince, instancesOf, itemsOf, needOf, type TargetState } from "./target-items.ts";
+import { UnsentItems } from "./unsent-items.ts";
 
 /** Estimated memory of a subscription with its open call, and of one target without its text. */
 export const SUBSCRIPTION_BYTES = 3 * 1024;
@@ -58,10 +59,10 @@ export class ServedSubscription implements Subscriber {
   readonly #parts: SubscriptionParts;
   readonly #owner: SubscriptionOwner;
   readonly #holding: Holding;
-  /** The memory of the items that the last reply has left unsent. */
+  /** The memory of the items that the last reply has left unsent. Between the replies of an update, each change adds to it. */
   readonly #rest: Holding;
   readonly #targets = new Set<Target>();
-  readonly #unsent = new UnsentItems();
+  readonly #unsent: UnsentItems;
   /** Present between the replies of one update. */
   #update: OutgoingUpdate | undefined;
   #refused: [Target, string][] = [];
@@ -76,6 +77,7 @@ export class ServedSubscription implements Subscriber {
   constructor(parts: SubscriptionParts, owner: SubscriptionOwner) {
     this.#parts = parts;
     this.#owner = owner;
+    this.#unsent = new UnsentItems(parts.state);
     ({ key: this.key, name: this.name, token: this.token, address: this.address } = owner);
     this.#repliedMs = parts.clock.nowMs();
     this.#holding = new Holding(parts.accounts, () => this.end(ended("its account is full")));
@@ -99,17 +101,20 @@ export class ServedSubscription implements Subscriber {
   resume(logId: LogId, { held, items }: NonNullable<SubscriptionCall["open"]>): void {
     const { state } = this.#parts;
     const present = [...new Set(held)].flatMap((target) => (this.#addTarget(target) ? itemsOf(target, state) : []));
-    const all = new Set([...present, ...items.filter((item) => this.#has(item))]);
-    addChangedSince(logId, all, state, this.#unsent);
+    const copied = new Set([
+      ...present.filter((item) => this.#targets.has(item as Target)),
+      ...items.filter((item) => this.#has(item)),
+    ]);
+    // An item can join a target without a change of its own: a machine, when the machine above it is removed.
+    for (const item of present) if (!copied.has(item)) this.#unsent.add(item);
+    addChangedSince(logId, copied, state, this.#unsent);
   }
 
   /** Changes the set, and returns a reply at once. @throws DisterError if the subscription has ended. */
   ask(logId: LogId, { remove, add }: NonNullable<SubscriptionCall["ask"]>): Uint8Array {
     this.#acknowledge(logId);
     this.#removeTargets(remove);
-    for (const target of new Set(add)) {
-      if (this.#addTarget(target)) for (const item of itemsOf(target, this.#parts.state)) this.#unsent.add(item);
-    }
+    for (const target of new Set(add)) if (this.#addTarget(target)) this.#addItemsOf(target);
     return this.#reply();
   }
 
@@ -125,10 +130,18 @@ export class ServedSubscription implements Subscriber {
     return this.#waiting.promise;
   }
 
-  changed(item: ItemName, instances: ChangedInstances | undefined): void {
+  changed(item: ItemName, event: ChangeEvent): void {
     if (this.#ended !== undefined) return;
-    this.#unsent.add(item, instances);
-    this.#update?.changed(item);
+    this.#unsent.add(item, instancesOf(event));
+    if (event.type === "machine" && event.machine === null) {
+      // The machines below the name matter from now on.
+      const target: Target = `node ${parseName(item).name}`;
+      if (this.#targets.has(target)) this.#addItemsOf(target);
+    }
+    if (this.#update !== undefined) {
+      this.#update.changed(item, event, this.#parts.texts);
+      this.#accountForRest();
+    }
     if (this.#waiting !== undefined) this.#parts.onDue(this);
   }
 
@@ -187,14 +200,25 @@ export class ServedSubscription implements Subscriber {
     const items = update.take(texts, REPLY_CHARS).join();
     const logId = update.size === 0 ? update.logId : null;
     this.#update = logId === null ? update : undefined;
-    const restBytes = (update.size + this.#unsent.size) * UNSENT_BYTES + update.replacedChars;
-    this.#rest.setOrEnd("replyBytes", this.#owner.account, restBytes, STALLED_MS);
+    this.#repliedMs = clock.nowMs();
+    this.#accountForRest();
     if (this.#ended !== undefined) throw this.#ended;
     const refused = JSON.stringify(this.#refused);
     this.#refused = [];
-    this.#repliedMs = clock.nowMs();
     this.sentLogId = logId ?? this.sentLogId;
     return Buffer.from(`{"number":${++this.#replyCount},"logId":${logId},"refused":${refused},"items":[${items}]}`);
+  }
+
+  /** Ends the subscription if its account has no room for what is left to send. Only a reply counts as progress. */
+  #accountForRest(): void {
+    const { size = 0, replacedChars = 0 } = this.#update ?? {};
+    const bytes = (size + this.#unsent.size) * UNSENT_BYTES + replacedChars;
+    const yieldsInMs = this.#repliedMs + STALLED_MS - this.#parts.clock.nowMs();
+    this.#rest.setOrEnd("replyBytes", this.#owner.account, bytes, yieldsInMs);
+  }
+
+  #addItemsOf(target: Target): void {
+    for (const item of itemsOf(target, this.#parts.state)) this.#unsent.add(item);
   }
 
   /** Drops the targets that the token may no longer read. @throws DisterError if the token is no longer valid. */

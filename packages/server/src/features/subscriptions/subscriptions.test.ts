@@ -2,6 +2,7 @@ import { expect, it, vi } from "vitest";
 import { Bench } from "../../../test/cache-bench.ts";
 import { Holding } from "../../dispatch/accounts.ts";
 import type { SubscriptionCall, SubscriptionReply, Target } from "../../peers/subscription-messages.ts";
+import { UnsentItems } from "./unsent-items.ts";
 
 const OPEN = { secret: "one", name: "c", subscriber: "1", held: [], items: [] };
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at}`);
@@ -68,8 +69,49 @@ it("the replaced values that an unfinished update keeps count toward its account
   const { replyBytes } = bench.servers["S"]!.accounts.budgets;
   expect(replyBytes.used).toBeLessThan(1_000);
   await putAll("b");
+  await putAll("c");
+  expect(Math.round(replyBytes.used / 100_000)).toBe(4);
   await ask(bench, {});
   expect(Math.round(replyBytes.used / 100_000)).toBe(3);
+});
+
+it.each<[string, (bench: Bench) => Promise<unknown>]>([
+  ["replaced", (bench) => bench.setInstances("web", namesOf(2_000), 2)],
+  ["deleted", (bench) => bench.write({ type: "serviceDelete", names: ["web"] })],
+])("the %s instances that an unfinished update keeps count toward its account, once", async (_how, change) => {
+  const bench = await Bench.start();
+  await bench.setInstances("web", namesOf(2_000));
+  await ask(bench, { open: OPEN, add: ["service web"] });
+  const { replyBytes } = bench.servers["S"]!.accounts.budgets;
+  await change(bench);
+  const { used } = replyBytes;
+  expect(used).toBeGreaterThan(2_000 * 100);
+  await bench.setInstances("web", namesOf(2_000), 3);
+  expect(replyBytes.used).toBe(used);
+  await ask(bench, { remove: ["service web"] });
+  expect(replyBytes.used).toBe(0);
+});
+
+it("changes do not keep the update of a stalled node from yielding to other callers", async () => {
+  const bench = await Bench.start();
+  for (const key of ["a", "b"]) await bench.put(key, "x".repeat(100_000));
+  await ask(bench, { open: OPEN, add: ["key a", "key b"] });
+  await bench.pass(2_000);
+  await bench.put("b", "new");
+  const { accounts } = bench.servers["S"]!;
+  new Holding(accounts, () => undefined).set("replyBytes", "two", accounts.budgets.replyBytes.total);
+  await expect(ask(bench, {})).rejects.toThrow("its account is full");
+});
+
+it("the unsent changes of a service are forgotten once they name more instances than it has", async () => {
+  const bench = await Bench.start();
+  await bench.setInstances("web", namesOf(200));
+  const unsent = new UnsentItems(bench.state);
+  const changes = namesOf(150).map((id) => ({ id, instance: null, previous: null }));
+  unsent.add("service web", changes);
+  expect(unsent.takeAll()).toEqual(new Map([["service web", [changes]]]));
+  for (const _ of namesOf(2)) unsent.add("service web", changes);
+  expect(unsent.takeAll()).toEqual(new Map([["service web", undefined]]));
 });
 
 it("a storm of changes costs a bounded number of replies, and its last change reaches all within a second", async () => {

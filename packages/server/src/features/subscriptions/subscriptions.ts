@@ -26,7 +26,7 @@ import type { ListedTarget } from "../watches/subscribers.ts";
 import { RecordTexts } from "./outgoing-update.ts";
 import { ReplyBudget } from "./reply-budget.ts";
 import { ended, ServedSubscription, type SubscriptionParts } from "./served-subscription.ts";
-import { instancesOf, itemOf } from "./target-items.ts";
+import { itemOf } from "./target-items.ts";
 
 /** The interval at which waits end and forgotten subscriptions are removed, in milliseconds. */
 const TICK_MS = 1_000;
@@ -167,8 +167,7 @@ export class Subscriptions {
   #changed(event: ChangeEvent): void {
     const item = this.#all.size === 0 ? undefined : itemOf(event);
     if (item === undefined) return;
-    const instances = instancesOf(event);
-    for (const subscription of this.#having(targetsOf(item))) subscription.changed(item, instances);
+    for (const subscription of this.#having(targetsOf(item))) subscription.changed(item, event);
   }
 
   /** Returns each subscription that has any of the targets, once. */

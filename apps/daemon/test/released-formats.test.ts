@@ -8,7 +8,7 @@ import { savedDirectory, savedVersions } from "./upgrade/saved-data.ts";
 /** A release with a new state version adds a row. No row ever changes. */
 const RELEASED: readonly { release: string; stateVersion: number; sha256: string }[] = [
   { release: "0.6.0", stateVersion: 5, sha256: "dfec37cd96b74436a4280e0533220d9c09743b2ada861427e86b39f04db1329e" },
-  { release: "0.7.0", stateVersion: 6, sha256: "bd4d72ce914eb9710b59abd8a6e519474e593ae8dfa150d0c45b61b627eea8cd" },
+  { release: "0.7.0", stateVersion: 6, sha256: "a94cb9bb2b3db47e5054432597758ab824899a309a6728b1affe8fb8a5631a09" },
 ];
 
 test("every saved state version before the present one has been released", () => {

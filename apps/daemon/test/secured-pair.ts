@@ -18,14 +18,17 @@ export interface Caller {
   send(line: string, body?: unknown): Promise<{ status: number; text: string; headers: Headers }>;
 }
 
-export async function securedPair(secrets?: { Secret: string; ClientSecret: string }) {
+export async function securedPair(
+  secrets?: { Secret: string; ClientSecret: string },
+  State: { bytesMax?: number } = {},
+) {
   const directory = mkdtempSync(join(tmpdir(), "dister-pair-"));
   const consulPorts = await reservePorts(TRANSPORTS.length);
   const nodes: RunningNode[] = [];
   for (const [at, port] of consulPorts.entries()) {
     const role = at === 0 ? {} : { Role: "client" as const, Peers: [`127.0.0.1:${nodes[0]!.ports.raft}`] };
     const known = at === 0 ? secrets : secrets && { ClientSecret: secrets.ClientSecret };
-    const config = { Ports: { raft: 0, repl: 0, api: 0 }, Consul: { port }, Checks: { dampingMs: 0 }, ...role };
+    const config = { Ports: { raft: 0, repl: 0, api: 0 }, Consul: { port }, Checks: { dampingMs: 0 }, State, ...role };
     nodes.push(await createNode({ Name: `node${at}`, SavePath: join(directory, String(at)), ...config, ...known }));
   }
   const clients: Client[] = [];

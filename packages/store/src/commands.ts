@@ -71,7 +71,7 @@ export function changesAccess({ type }: Command): boolean {
   return type in ACCESS_COMMANDS;
 }
 
-/** Returns which kind of memory a command can use more of: that for keys, that for services, or none. */
+/** Returns which kind of memory a command can use more of: that for keys, for the keys of elections, for services, or none. */
 export function commandGrowth(command: Command): Growth {
   const { grows } = definitionOf(command);
   return typeof grows === "function" ? grows(command) : grows;

@@ -16,11 +16,10 @@ import { someNode, someService } from "./check.ts";
 import { open } from "./harness.ts";
 
 const QUOTA_BYTES = 100_000;
-const SEMAPHORE_FLAGS = "16210313421097356768";
+const MARKED = { mayUseReserve: true } as const;
 
 interface Full {
   readonly store: Store;
-  /** A session that holds the key `held`, with the value `me`. */
   readonly lease: LeaseId;
 }
 type Write = (full: Full, name: string) => Command;
@@ -46,14 +45,6 @@ const register = (more: Partial<InstanceConfig>): Command => ({
   services: [{ name: "db", instances: [{ ...someNode(1), ...more }] }],
 });
 
-/** A write of Consul's API that requires these keys to be unchanged. */
-function viaConsul(store: Store, then: TxnCommand["then"], ...unchanged: string[]): Command {
-  const compare = unchanged.map(
-    (name) => ({ field: "modifyIndex", name, is: "=", to: store.kv(name)?.modifyIndex ?? 0 }) as const,
-  );
-  return txn(then, { compare, viaConsul: true });
-}
-
 async function filled(stateVersion = 6): Promise<Full> {
   const store = await open();
   const payload = encodeMembership(membershipOf([], stateVersion));
@@ -61,7 +52,7 @@ async function filled(stateVersion = 6): Promise<Full> {
   await addToken(store, "bank");
   await addToken(store, "shop", { quota: { bytes: QUOTA_BYTES } });
   const { logId: lease } = await run(store, "shop", { type: "leaseAdd", lease: { ttlMs: 0 } });
-  await run(store, "shop", txn([put("held", { value: "me", lease, lockIndex: 1 }), put("plain", { value: "v" })]));
+  await run(store, "shop", txn([put("plain", { value: "v" })]));
   await run(store, "shop", register({}));
   await run(store, "shop", txn([put("data", { value: "" })]));
   const value = "x".repeat(QUOTA_BYTES - store.usage("shop").used.bytes);
@@ -76,35 +67,30 @@ const NEW_LOCK_RECORDS: Record<string, Write> = {
   "a lease of a transaction": () => txn([], { ttlMs: 1_000 }),
   "a lock": ({ lease }, name) => txn([claim(name, lease)]),
   "a lock with a TTL": (_full, name) => txn([claim(name, NEW_LEASE)], { ttlMs: 1_000 }),
-  "a key that a session acquires": ({ store, lease }, name) => viaConsul(store, [put(name, { lease, lockIndex: 1 })]),
-  "the list of a new semaphore": ({ store }, name) => viaConsul(store, [put(name, { flags: SEMAPHORE_FLAGS })], name),
-  "a key that is named after the holder of a lock": ({ store }, name) => viaConsul(store, [put(`${name}/me`)], "held"),
+  "a key of a marked transaction": (_full, name) => txn([put(name)], MARKED),
 };
 
 const LOCK_WRITES: Record<string, Write> = {
   ...NEW_LOCK_RECORDS,
   "the tag of a new role": () => register({ tags: ["primary"] }),
-  "a release with a longer value": ({ store }) => viaConsul(store, [put("held", { value: "free", lockIndex: 1 })]),
-  "a check-and-set of a small key": ({ store }) => viaConsul(store, [put("plain")], "plain"),
+  "short metadata of an instance": () => register({ meta: { role: "primary" } }),
+  "a longer value in a marked transaction": () => txn([put("plain")], MARKED),
 };
 
 const DATA_WRITES: Record<string, Write> = {
   "a key": () => ({ type: "kvSet", pairs: [["new", "v"]] }),
   "an instance": () => register({ id: "new", tags: ["primary"] }),
-  "the metadata of an instance": () => register({ meta: { a: "b" } }),
+  "long metadata of an instance": () => register({ meta: { a: "x".repeat(200) } }),
+  "an instance that is smaller than a small change": () => ({
+    type: "instanceSet",
+    services: [{ name: "db", instances: [{ id: "new", weight: 1, checks: [] }] }],
+  }),
   "a long tag": () => register({ tags: ["x".repeat(200)] }),
   "a counter": () => ({ type: "kvAdd", key: "new", by: 1 }),
   "a service": () => ({ type: "serviceSet", services: [someService("web", [1])] }),
   "a key with a TTL": () => txn([put("new", { lease: NEW_LEASE })], { ttlMs: 1_000 }),
   "a key beside a lock": ({ lease }) => txn([claim("l", lease), put("new")]),
-  "a key beside an acquired key": ({ store, lease }) =>
-    viaConsul(store, [put("l", { lease, lockIndex: 1 }), put("new")]),
-  "a key under the guard of a lock": ({ store }) => viaConsul(store, [put("new")], "held"),
-  "a key that is named after a value without a lock": ({ store }) => viaConsul(store, [put("new/v")], "plain"),
-  "a longer value": ({ store }) => viaConsul(store, [put("plain")]),
-  "a check-and-set of a new key": ({ store }) => viaConsul(store, [put("new")], "new"),
-  "a large key that a session acquires": ({ store, lease }) =>
-    viaConsul(store, [put("new", { value: "x".repeat(9_000), lease, lockIndex: 1 })]),
+  "a key of Consul without the mark": ({ lease }) => txn([put("new", { lease, lockIndex: 1 })], { viaConsul: true }),
 };
 
 describe("an owner whose data has filled its quota", () => {
@@ -133,7 +119,7 @@ describe("an owner whose data has filled its quota", () => {
 
   test("keeps its reserve from other callers", async () => {
     const { store } = await filled();
-    const { error } = await run(store, "bank", viaConsul(store, [put("plain")], "plain"));
+    const { error } = await run(store, "bank", txn([put("plain")], MARKED));
     expect(error?.details).toMatchObject({ owner: "shop", limit: QUOTA_BYTES / 2 });
   });
 });

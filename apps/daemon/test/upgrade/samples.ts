@@ -74,6 +74,7 @@ export const SAMPLES: {
         { type: "get", key: "greeting" },
       ],
       else: [{ type: "deletePrefix", prefix: "" }],
+      mayUseReserve: true,
     },
   ],
   instanceSet: [

@@ -2,6 +2,7 @@ import { DisterError, isDisterError, type KvRecord, type LogId, logIdIndex } fro
 import { type Backend, type BackendCall, leaseNeeds, type Permission } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
+import { isForElection } from "./elections.ts";
 import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
 
 /** Maximum number of attempts for a transaction. An attempt fails only because another writer has succeeded. */
@@ -31,7 +32,7 @@ export async function transact(
     if (allowing !== undefined) await allowing;
     const plan = new KvPlan(backend.state, operations);
     if (plan.errors.length === 0 && plan.writes.length > 0) {
-      const result = await commit(plan, access, operations);
+      const result = await commit(plan, { access, operations, state: backend.state });
       if (result !== undefined) return result;
     } else if (attempt > 0) return plan;
     // No write verifies this result, so catch up with the leader, and plan again on a current state.
@@ -67,12 +68,13 @@ function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
 
 /** Writes the transaction of a plan. @returns undefined if the plan is outdated. */
 async function commit(
-  { compare, writes, results }: KvPlan,
-  access: BackendCall,
-  operations: readonly KvOperation[],
+  plan: KvPlan,
+  { access, operations, state }: { access: BackendCall; operations: readonly KvOperation[]; state: Backend["state"] },
 ): Promise<KvResult | undefined> {
+  const { compare, writes, results } = plan;
+  const reserve = isForElection(state, plan) && ({ mayUseReserve: true } as const);
   const outcome = await access
-    .write({ type: "txn", compare, then: writes, else: [], viaConsul: true })
+    .write({ type: "txn", compare, then: writes, else: [], viaConsul: true, ...reserve })
     .catch((error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
     });

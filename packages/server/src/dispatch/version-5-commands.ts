@@ -6,7 +6,7 @@ import type { TxnOperation } from "@dister/types/internal";
 export function withoutFieldsOfVersion6(command: Command): Command {
   switch (command.type) {
     case "txn": {
-      const { viaConsul: _viaConsul, ...txn } = command;
+      const { viaConsul: _viaConsul, mayUseReserve: _mayUseReserve, ...txn } = command;
       return { ...txn, then: txn.then.map(withoutKeeps), else: txn.else.map(withoutKeeps) };
     }
     case "roleSet": {

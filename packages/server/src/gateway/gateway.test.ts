@@ -237,6 +237,20 @@ describe("a write", () => {
     expect(await write(COMMAND)).toMatchObject({ changed: 1 });
   });
 
+  it("for an election can exceed the limit of the state by a twentieth, and leaves room for registrations", async () => {
+    const bench = new Bench();
+    bench.answer = (_attempt, { requestId }) => bench.apply(requestId);
+    const write = (command: Command): Promise<unknown> => bench.run(bench.gateway.write(command));
+    const data = { type: "txn", compare: [], then: [{ type: "put", key: "k", value: "v" }], else: [] } as const;
+    const full = { code: "DISTER_ERR_STATE_FULL" };
+    bench.stateBytes = 1_050;
+    expect(await write(data)).toMatchObject(full);
+    expect(await write({ ...data, mayUseReserve: true })).toMatchObject({ changed: 1 });
+    bench.stateBytes = 1_051;
+    expect(await write({ ...data, mayUseReserve: true })).toMatchObject(full);
+    expect(await write({ type: "serviceSet", services: [] })).toMatchObject({ changed: 1 });
+  });
+
   it("that was refused without being remembered fails at once, also through a follower", async () => {
     const bench = new Bench();
     bench.leader = OTHER;

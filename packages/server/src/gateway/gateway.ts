@@ -33,15 +33,15 @@ export interface GatewayOptions {
    * @internal
    */
   readonly stateVersionOf: (command: Command) => number;
-  /** Approximate memory of the state beyond which keys can only be deleted; default: no limit. */
+  /** Approximate memory of the state beyond which keys can only be deleted, or written for an election; default: no limit. */
   readonly stateBytesMax: number;
 }
 
 /**
- * Services can grow until the state has this multiple of its memory limit, so that registrations still work when keys have filled
- * the state.
+ * The multiple of its memory limit up to which the state takes each kind of write. Elections and registrations still work when keys
+ * have filled the state, and no key can take the last room for registrations.
  */
-const SERVICES_SHARE = 1.1;
+const SHARES = { keys: 1, elections: 1.05, services: 1.1 } as const;
 
 type Write = Omit<StampedCommand, keyof Times>;
 type Times = Pick<StampedCommand, "timeMs" | "wallMs">;
@@ -401,7 +401,7 @@ export class Gateway {
     const allowed = this.#options.stateBytesMax;
     const growth = commandGrowth(command);
     if (bytes <= allowed) this.#isFull = false;
-    if (growth === "nothing" || bytes <= (growth === "services" ? allowed * SERVICES_SHARE : allowed)) return;
+    if (growth === "nothing" || bytes <= allowed * SHARES[growth]) return;
     // Let a retry of an applied write pass, so that it gets its first outcome.
     if (this.#state.outcome(storedRequestId(requestId, authorization)) !== undefined) return;
     if (!this.#isFull)

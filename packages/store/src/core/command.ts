@@ -29,7 +29,7 @@ export interface ApplyContext<S> {
 export type ApplyResult = number | Omit<CommandOutcome, "logId" | "error">;
 
 /** The kind of memory that a command can use more of. A leader does not propose the command while that memory is full. */
-export type Growth = "keys" | "services" | "nothing";
+export type Growth = "keys" | "elections" | "services" | "nothing";
 
 /** Defines one type of command: how it is encoded, when it can be proposed, and how it is applied. */
 export interface CommandDefinition<C, S> {

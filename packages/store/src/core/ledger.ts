@@ -43,7 +43,7 @@ interface Writer {
 /** The reserve for locks lies beyond the quota of bytes, and is this part of it. */
 const LOCK_RESERVE_PART = 0.1;
 /** The first state version with that reserve. */
-const LOCK_RESERVE_VERSION = 6;
+export const LOCK_RESERVE_VERSION = 6;
 const NOTHING: Amounts = byResource(() => 0);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
@@ -173,22 +173,22 @@ export class Demand {
    * @throws Rejection as {@link Ledger.assertRoom}.
    */
   assertRoom(
-    { state, caller }: { readonly state: LedgerState; readonly caller: Owner },
+    {
+      state,
+      caller,
+    }: { readonly state: LedgerState & { readonly membership: Membership | undefined }; readonly caller: Owner },
     { mayUseReserve = false } = {},
   ): void {
+    const writer = { caller, mayUseReserve: mayUseReserve && stateVersionOf(state.membership) >= LOCK_RESERVE_VERSION };
     for (const { owner, resource, amount } of this.#parts) {
       const takenOver = Math.max(0, -(this.#part(undefined, resource)?.amount ?? 0));
-      if (amount > takenOver) state.ledger.assertRoom(owner, resource, amount, { caller, mayUseReserve });
+      if (amount > takenOver) state.ledger.assertRoom(owner, resource, amount, writer);
     }
   }
 
   #part(owner: Owner, resource: Resource) {
     return this.#parts.find((part) => part.owner === owner && part.resource === resource);
   }
-}
-
-export function hasLockReserve({ membership }: { readonly membership: Membership | undefined }): boolean {
-  return stateVersionOf(membership) >= LOCK_RESERVE_VERSION;
 }
 
 /** Estimates the memory of a string in bytes. A single non-ASCII character can make every character take two bytes. */

@@ -5,7 +5,7 @@ import { InvalidValue } from "../codec/bytes.ts";
 import { choice, flag, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
-import { Demand, hasLockReserve } from "../core/ledger.ts";
+import { Demand } from "../core/ledger.ts";
 import { startCheckTimers } from "../services/check-deadlines.ts";
 import {
   addLease,
@@ -36,7 +36,7 @@ export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesStat
     apply({ lease }, context) {
       const demand = new Demand();
       countLease(demand, { ...lease, ...(context.caller && { owner: context.caller }) }, 1);
-      demand.assertRoom(context, { mayUseReserve: hasLockReserve(context.state) });
+      demand.assertRoom(context, { mayUseReserve: true });
       addLease(context, lease);
       return 1;
     },

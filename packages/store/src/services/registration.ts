@@ -1,11 +1,10 @@
-import { isDeepStrictEqual } from "node:util";
 import { findPolicyWithoutSpelling } from "@dister/model/access";
 import { isAbsent, isInDoubt } from "@dister/model/services";
 import { LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types";
 import type { InstanceSetCommand, ServiceSettings } from "@dister/types/internal";
 import { getAccess } from "../core/access-row.ts";
 import { conflict, Rejection } from "../core/command.ts";
-import { Demand, hasLockReserve } from "../core/ledger.ts";
+import { Demand } from "../core/ledger.ts";
 import { afterEvent } from "./health.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
 import { onItsMachine } from "./on-its-machine.ts";
@@ -13,8 +12,8 @@ import { assertInstanceRevision, assertServiceRevision } from "./revisions.ts";
 import { type Context, ServiceEdit } from "./service-edit.ts";
 import { countInstance, countService, type StoredService } from "./services.ts";
 
-/** By how many bytes the definition of an instance can grow with the tags of a new role, such as `primary`. */
-const ROLE_BYTES_MAX = 128;
+/** A change that adds at most this many bytes to the definitions of a service is small. The tag of a new role is an example. */
+const SMALL_CHANGE_BYTES_MAX = 128;
 
 /** Registers or replaces complete services. If a name occurs twice, the last definition wins. @returns the number of services. */
 export function setServices(context: Context, services: readonly ServiceSpec[]): number {
@@ -59,8 +58,7 @@ function register(context: Context, services: Iterable<ServiceSpec>, options: { 
   for (const registration of byName.values()) registration.assertLeases();
   const demand = new Demand();
   for (const registration of byName.values()) registration.count(demand);
-  const isNewRole = byName.values().every((registration) => registration.isNewRole);
-  demand.assertRoom(context, { mayUseReserve: isNewRole && hasLockReserve(context.state) });
+  demand.assertRoom(context, { mayUseReserve: byName.values().every(({ isSmallChange }) => isSmallChange) });
   for (const registration of byName.values()) registration.store();
 }
 
@@ -133,14 +131,10 @@ class Registration {
     this.#assertLimits();
   }
 
-  /** Whether the command only gives other tags to stored instances, as the winner of an election does so that callers find it. */
-  get isNewRole(): boolean {
+  /** Whether the command adds no instance and few bytes, as the winner of an election does so that callers find it. */
+  get isSmallChange(): boolean {
     const base = this.#base;
-    if (base === undefined || this.#bytes - base.bytes > ROLE_BYTES_MAX) return false;
-    return this.#instances.values().every(({ instance }) => {
-      const old = base.instances.get(instance.id);
-      return old !== undefined && !isDeepStrictEqual(old.tags, instance.tags);
-    });
+    return this.#count === base?.instances.size && this.#bytes - base.bytes <= SMALL_CHANGE_BYTES_MAX;
   }
 
   assertLeases(): void {

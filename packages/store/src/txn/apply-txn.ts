@@ -10,7 +10,6 @@ import type { ApplyContext } from "../core/command.ts";
 import { deleteKeys, putKey } from "../keys/key-changes.ts";
 import { listedRanges } from "../keys/key-range.ts";
 import { addLease, type LeasesState, lockChanged, noticeMs } from "../leases/lease-changes.ts";
-import { mayUseLockReserve } from "../leases/lock-reserve.ts";
 import { TxnPlan } from "./txn-plan.ts";
 
 type Context = ApplyContext<LeasesState>;
@@ -22,9 +21,8 @@ export function applyTxn(command: Omit<TxnCommand, "type">, context: Context): O
   const failed = command.compare.findIndex((comparison) => !isTrue(state, comparison));
   const operations = failed < 0 ? command.then : command.else;
   const ttlMs = failed < 0 ? command.ttlMs : undefined;
-  new TxnPlan(context, ttlMs).assertPossible(operations, {
-    mayUseReserve: mayUseLockReserve(state, command, operations),
-  });
+  const mayUseReserve = command.mayUseReserve ?? operations.every(({ type }) => type !== "put");
+  new TxnPlan(context, ttlMs).assertPossible(operations, { mayUseReserve });
   const isImplicit = operations.some((operation) => "lease" in operation && operation.lease === NEW_LEASE);
   if (ttlMs !== undefined) addLease(context, { ttlMs, ...(isImplicit && { isImplicit }) });
   let changed = ttlMs === undefined ? 0 : 1;

@@ -5,6 +5,7 @@ import { assertObject, choice, constant, convert, flag, refine, text, uint, wron
 import { list, optional, struct, union, type Variant } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
+import { LOCK_RESERVE_VERSION } from "../core/ledger.ts";
 import { KEEPING_VERSION } from "../keys/kept-attributes.ts";
 import { DISCREET_HISTORY_VERSION } from "../keys/kept-versions.ts";
 import { checkValueSize, GIVEN_ATTRIBUTES, MESSAGE, VALUE } from "../keys/key-attributes.ts";
@@ -77,6 +78,7 @@ export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
   txn: {
     tag: 9,
     since(command) {
+      if (command.mayUseReserve) return LOCK_RESERVE_VERSION;
       if (command.viaConsul) return DISCREET_HISTORY_VERSION;
       return [...command.then, ...command.else].some((operation) => "keeps" in operation) ? KEEPING_VERSION : 1;
     },
@@ -87,8 +89,12 @@ export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
       else: OPERATIONS,
       ttlMs: optional(TTL),
       viaConsul: optional(constant(true)),
+      mayUseReserve: optional(constant(true)),
     }),
-    grows: (command) => (hasOperation(command, "put") ? "keys" : "nothing"),
+    grows(command) {
+      if (!hasOperation(command, "put")) return "nothing";
+      return command.mayUseReserve ? "elections" : "keys";
+    },
     returnsRecords: (command) => hasOperation(command, "get"),
     apply: applyTxn,
   },

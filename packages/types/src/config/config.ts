@@ -358,7 +358,7 @@ export const ConfigSchema = z.strictObject({
         .max(1024 * 1024 * 1024 * 1024)
         .default(0)
         .describe(
-          "Approximate memory for keys, services, leases, and locks; beyond it, keys can only be deleted. 0: about half of `--max-old-space-size` of Node.js, but at most a quarter of the machine's memory beyond 224 MiB, and at least 4 MiB.",
+          "Approximate memory for keys, services, leases, and locks; beyond it, keys can only be deleted. Consul's locks and elections can exceed it by 5 %, and services by 10 %. 0: about half of `--max-old-space-size` of Node.js, but at most a quarter of the machine's memory beyond 224 MiB, and at least 4 MiB.",
         ),
     })
     .prefault({}),

@@ -102,6 +102,11 @@ export interface TxnCommand {
   readonly ttlMs?: number;
   /** Set for a write through Consul's API, which keeps no earlier version of a value that this API has written. */
   readonly viaConsul?: true | undefined;
+  /**
+   * Set by an adapter for the keys of an election, which can use the reserve beyond a full quota or state. No request can set it.
+   * From state version 6.
+   */
+  readonly mayUseReserve?: true;
 }
 
 /** True for a transaction that changes nothing, whichever branch it takes. */

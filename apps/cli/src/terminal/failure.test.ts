@@ -40,3 +40,12 @@ it("a command with a wrong token is told only where its token comes from", () =>
     /\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN\. Without them, it is the default token of the node\.$/,
   );
 });
+
+it.each([
+  [new DisterError("DISTER_ERR_NO_LEADER"), true],
+  [new DisterError("DISTER_ERR_TIMEOUT", { what: "a write", timeoutMs: 1 }), false],
+])("a write of unknown outcome says that the cluster has no leader only if a node has said so (%#)", (cause, says) => {
+  const error = new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "mine" }, { cause });
+  const { text } = describeError(error, { urls: [], change: true });
+  expect([text.includes("The cluster has no leader"), text.includes("--request-id")]).toEqual([says, true]);
+});

@@ -118,6 +118,7 @@ const NO_MAJORITY: readonly ErrorCode[] = [
   "DISTER_ERR_PEER_UNREACHABLE",
 ];
 const OF_APPLICATIONS = ["deploy", "env", "rollback", "history", "scale", "restart", "ps", "rollout", "reconcile"];
+const NO_LEADER_HINT = '\nThe cluster has no leader; "dister status" says which servers are missing.';
 const LOCAL_HINT =
   '\nThe cluster may have no majority; check with "dister status". To roll back without it, run "dister rollback SERVICE --local" on each machine, or once through SSH.';
 /** The codes with which Node.js rejects a certificate whose CA it does not know. */
@@ -138,7 +139,9 @@ export function hintText(error: DisterError, { change, command = [] }: RequestCo
     return '\nThe node may be overloaded, or the cluster may have no leader. Check with "dister status".';
   }
   const isRepeatable = code === "DISTER_ERR_UNKNOWN_OUTCOME" && "requestId" in details;
-  return isRepeatable ? "\nTo find out, repeat the command with this id as --request-id." : "";
+  if (!isRepeatable) return "";
+  const reason = isDisterError(error.cause, "DISTER_ERR_NO_LEADER") ? NO_LEADER_HINT : "";
+  return `${reason}\nTo find out, repeat the command with this id as --request-id.`;
 }
 
 function usageFailure(message: string, { command = [] }: RequestContext): Failure {

@@ -95,6 +95,13 @@ describe("service get", () => {
     expect(lines()[0]).toContain(`: 0 of ${instances.length} eligible`);
   });
 
+  test("--table shows a weight from Consul in the unit of the others", async () => {
+    const instances = DB.instances.map((instance) => ({ ...instance, weight: 1, consul: {} }));
+    api.on("GET /api/v1/services/db", { ...DB, instances });
+    expect(await dister("service", "get", "db", "--table")).toBe(0);
+    expect(io.out).toContain("100 (1 in Consul's unit)");
+  });
+
   test("--table has a row per instance and marks last resorts and other instances in use that do not pass", async () => {
     api.on("GET /api/v1/services/web", WEB);
     expect(await dister("service", "get", "web", "--table")).toBe(0);

@@ -1,5 +1,5 @@
 import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
-import { addressKey } from "@dister/model/services";
+import { addressKey, weightText } from "@dister/model/services";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
@@ -52,8 +52,8 @@ function serviceText({ name, instances }: Service): string {
 }
 
 function rowOf(instance: Instance): string[] {
-  const { id, host, port, weight, tags = [], since } = instance;
+  const { id, host, port, tags = [], since } = instance;
   const address = host === undefined ? "-" : writtenAddress(host, port);
   const machine = instance.local === undefined ? "" : ` on ${instance.local}`;
-  return [id, address + machine, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)];
+  return [id, address + machine, stateText(instance), weightText(instance), tags.join(", ") || "-", sinceText(since)];
 }

@@ -1,5 +1,4 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { hasConsulWeight, weightOf } from "@dister/model/services";
 import type { BalanceCandidate, BalanceExplanation } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal/addresses";
 
@@ -52,10 +51,6 @@ function isUsable(instance: ShownInstance): boolean {
 /** Unlike the field `inUse`, this is false for the weight 0, with which an instance is never chosen. */
 export function isInUse({ inUse, weight }: Instance): boolean {
   return inUse && weight !== 0;
-}
-
-export function weightText(instance: Instance): string {
-  return `${weightOf(instance)}${hasConsulWeight(instance) ? ` (${instance.weight} in Consul's unit)` : ""}`;
 }
 
 /** Returns the part of all requests that an instance gets, from 0 to 1. With the policy `hash`, it is the part of all keys. */

@@ -1,9 +1,10 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
+import { weightText } from "@dister/model/services";
 import { countText, numberText } from "@dister/model/text";
 import { changeWeight, removeInstance, toggleDrain, weightDenial } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";
-import { addressOf, stateOf, weightText } from "../model/services.ts";
+import { addressOf, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton, confirmWhenReady, GuardedButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, Tags } from "../parts/labels.tsx";

@@ -1,5 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { processOfService } from "@dister/model/deploys";
+import { weightText } from "@dister/model/services";
 import { countText, durationText, numberText } from "@dister/model/text";
 import { useEffect, useRef } from "preact/hooks";
 import { register } from "../actions/registration.ts";
@@ -12,7 +13,7 @@ import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
-import { addressOf, filterInstances, isDown, isInUse, reasonOf, stateOf, weightText } from "../model/services.ts";
+import { addressOf, filterInstances, isDown, isInUse, reasonOf, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";

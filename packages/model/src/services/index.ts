@@ -50,7 +50,7 @@ export { ServiceCache } from "./service-cache.ts";
 export { ServiceIndex } from "./service-index.ts";
 export { hasFailed, type InstanceHealth, serviceProblems } from "./service-problems.ts";
 export { ServiceState } from "./service-state.ts";
-export { hasConsulWeight, inConsulUnit, type Weighted, weightOf } from "./weights.ts";
+export { hasConsulWeight, inConsulUnit, type Weighted, weightOf, weightText } from "./weights.ts";
 export { countByZone, hasZones, NO_ZONE, zoneCountsOf } from "./zone-counts.ts";
 export { staysInZone, type ZoneShare, ZoneWeights } from "./zone-weights.ts";
 export { ownZoneOf, zoneOf, zoneOfMachine } from "./zones.ts";

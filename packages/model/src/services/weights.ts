@@ -20,6 +20,10 @@ export function weightOf(instance: Weighted, weight = instance.weight): number {
   return hasConsulWeight(instance) ? weight * CONSUL_UNIT : weight;
 }
 
+export function weightText(instance: Weighted): string {
+  return `${weightOf(instance)}${hasConsulWeight(instance) ? ` (${instance.weight} in Consul's unit)` : ""}`;
+}
+
 /** Converts a weight from dister's unit. Only 0 becomes 0. */
 export function inConsulUnit(weight: number): number {
   return Math.max(Math.sign(weight), Math.round(weight / CONSUL_UNIT));

@@ -277,12 +277,15 @@ describe("status", () => {
     }
   });
 
-  test("shows what the node has corrected in an outage", async () => {
-    const corrections = { count: 3, instances: [{ service: "web", id: "a", reason: "checkFails" }] };
+  test.each([
+    ["stale", undefined],
+    ["up to date after an outage", true],
+  ])("shows what the node has corrected while it is %s", async (state, isUpToDate) => {
+    const corrections = { count: 3, instances: [{ service: "web", id: "a", reason: "checkFails" }], isUpToDate };
     api.on("GET /api/v1/cluster/status", { ...STATUS, corrections });
     await dister("status");
     expect(io.out).toContain(
-      "answers  stale; this node has corrected 3 instances by what it can see itself\n" +
+      `answers  ${state}; this node has corrected 3 instances by what it can see itself\n` +
         "         web/a fails a check on this machine\n         2 more\n",
     );
   });

@@ -36,6 +36,7 @@ test.runIf(canRun)(
       metric: "dister_corrected_instances 1",
       acceptedCount: 0,
     };
+    const back = { ...corrected, isStale: false, corrections: { ...corrected.corrections, isUpToDate: true } };
     const refusal = expect.stringMatching(/only to its own token.*"corrected answers"/);
     const withoutServers = {
       library: ["192.0.2.1"],
@@ -47,6 +48,6 @@ test.runIf(canRun)(
       .trim()
       .split("\n")
       .map((line): unknown => JSON.parse(line));
-    expect(findings).toEqual([usual, usual, corrected, corrected, usual, usual, withoutServers]);
+    expect(findings).toEqual([usual, usual, corrected, corrected, back, back, usual, usual, withoutServers]);
   },
 );

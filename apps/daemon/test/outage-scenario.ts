@@ -46,7 +46,7 @@ async function startNode(at: number, role: { Role: "client"; Agent?: { token: st
     const [metric] = /^dister_corrected_instances .*/m.exec(await (await fetch(`${node.url}/metrics`)).text())!;
     console.log(JSON.stringify({ ...(await answers()), corrections, metric, acceptedCount }));
   };
-  return { node, answers, report };
+  return { node, library, answers, report };
 }
 
 const [, dying] = await Promise.all(HOSTS.map(listen));
@@ -75,6 +75,14 @@ await other.node.stop();
 dying!.close();
 await reportAt(1);
 const returned = await startNode(1, { MinNode: 2 });
+// A library that has this change is up to date, and so is its node.
+const changed = { ...init, body: JSON.stringify({ instances: instances.map((one) => ({ ...one, weight: 7 })) }) };
+await until(async () => (await fetch(`${server.node.url}/api/v1/services/web`, changed)).ok);
+for (const { library, answers, report } of [server, client]) {
+  using balancer = await library.balancer("web");
+  await until(async () => balancer.instances[0]?.weight === 7 && !(await answers()).isStale);
+  await report();
+}
 await reportAt(2);
 
 // With tokens, a client node loses all servers. Only a library has used the service there.

@@ -26,7 +26,7 @@ test("while the watch makes progress, the node is not asked for corrections", as
   expect(service.correctionsCount).toBe(0);
 });
 
-test("choices follow the node's corrections, also out of the zone, until the watch is back", async () => {
+test("choices follow the node's corrections, also out of the zone, until the node has none", async () => {
   const { service, client, pass, correct, picked } = await start();
   service.failure = NO_LEADER;
   correct("a");
@@ -44,6 +44,9 @@ test("choices follow the node's corrections, also out of the zone, until the wat
 
   service.failure = undefined;
   await pass(10);
+  expect([service.waitingCount, picked()]).toEqual([1, "a"]);
+  correct("");
+  await pass(2);
   const lastCount = service.correctionsCount;
   await pass(20);
   expect([picked(), service.correctionsCount]).toEqual(["ab", lastCount]);
@@ -87,6 +90,42 @@ test("when the watch is back, listeners never get an instance that both the node
   service.failure = undefined;
   await pass(10);
   expect([service.waitingCount, lists]).toEqual([1, ["b"]]);
+});
+
+/** Returns a balancer whose watch is back after an outage, and whose node still takes out the instance a. */
+async function afterOutage() {
+  const started = await start();
+  const { service, pass, correct } = started;
+  service.failure = NO_LEADER;
+  correct("a");
+  await pass(13);
+  service.failure = undefined;
+  while (service.waitingCount === 0) await pass(1);
+  return started;
+}
+
+test("an instance that the node still takes out stays out through the new state of a recovered cluster", async () => {
+  const { service, picked } = await afterOutage();
+  await service.compacted(() => service.set("a", { zone: "east", definedIndex: 9 }));
+  expect([service.stateCount, picked()]).toEqual([2, "b"]);
+});
+
+test("beside a watch that is back, a correction brings back no instance that the cluster has taken out", async () => {
+  const { service, balancer, pass, correct } = await afterOutage();
+  for (const id of "bx") await service.set(id, { health: "critical" });
+  service.corrections!.push({ id: "b", definedIndex: 1, health: "passing" });
+  await pass(2);
+  expect(balancer.instances.map(({ id }) => id)).toEqual(["a"]);
+  correct("a");
+  await service.set("a", { health: "critical" });
+  expect(balancer.instances).toEqual([]);
+});
+
+test("a correction ends after an outage if the node no longer answers for it", async () => {
+  const { service, pass, picked } = await afterOutage();
+  service.corrections = undefined;
+  await pass(20);
+  expect(picked()).toBe("ab");
 });
 
 test("the drain of a corrected instance waits for its open request", async () => {

@@ -69,14 +69,15 @@ function offlineFact({ client: { cache, hasAllNames } }: ClientStatus): [string,
   return [["offline", `without a server, this node answers ${hasAllNames ? "every name in DNS" : cached}`]];
 }
 
-/** Tells what a node has corrected in its answers, while its state is stale. */
+/** Tells what a node has corrected in its answers in an outage. */
 function correctionFacts({ corrections }: MemberStatus | ClientStatus): [string, string][] {
   if (corrections === undefined) return [];
-  const { count, instances } = corrections;
+  const { count, instances, isUpToDate } = corrections;
+  const state = isUpToDate ? "up to date after an outage" : "stale";
   const lines = instances.map(({ service, id, reason }) => `${service}/${id} ${CORRECTION_TEXTS[reason]}`);
   if (count > instances.length) lines.push(`${count - instances.length} more`);
   return [
-    ["answers", `stale; this node has corrected ${countText(count, "instance")} by what it can see itself`],
+    ["answers", `${state}; this node has corrected ${countText(count, "instance")} by what it can see itself`],
     ...lines.map((line): [string, string] => ["", line]),
   ];
 }

@@ -1,4 +1,4 @@
-import { usability } from "@dister/model/services";
+import { isHealthy, usability } from "@dister/model/services";
 import { PROGRESS_MS } from "@dister/model/watches";
 import type { OperationReply } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
@@ -15,52 +15,80 @@ const PAUSE_MS = 1_000;
 const ASK_MS = 2_000;
 /** The pause after a refusal, in milliseconds. A node of 0.6.0 refuses every question. */
 const REFUSED_MS = 30_000;
+/** For how long a reply counts when the watch is back, in milliseconds. One or two questions may fail meanwhile. */
+const REPLY_MS = 2 * (PAUSE_MS + ASK_MS);
 
-/** Asks the node for its corrections of a service while the watch of that service is stale. Otherwise it sends nothing. */
+interface CorrectedTable {
+  /** Receives all corrections of the service, which replace the earlier ones. */
+  readonly apply: (corrections: readonly Correction[]) => void;
+  /** Whether the watch has delivered an instance as healthy. */
+  readonly isInUse: (id: string) => boolean;
+}
+
+/**
+ * Asks the node for its corrections of a service while the watch of that service is stale, and after that for as long as the node
+ * still takes an instance out. Otherwise it sends nothing.
+ */
 export class NodeCorrections {
   readonly #core: Core;
   readonly #name: string;
-  readonly #apply: (corrections: readonly Correction[]) => void;
+  readonly #table: CorrectedTable;
   /** When the watch last delivered a state; undefined before the first. */
   #heardMs: number | undefined;
+  #repliedMs = 0;
+  #corrections: readonly Correction[] = [];
 
-  /** @param apply - receives all corrections of the service, which replace the earlier ones. */
-  constructor(core: Core, name: string, apply: (corrections: readonly Correction[]) => void) {
+  constructor(core: Core, name: string, table: CorrectedTable) {
     this.#core = core;
     this.#name = name;
-    this.#apply = apply;
+    this.#table = table;
   }
 
-  /** Call it whenever the watch delivers a state. The reply to an open question is then ignored. */
-  heardFromWatch(): void {
+  /** Call it whenever the table has taken a state from the watch. @returns the corrections that still hold. */
+  heardFromWatch(): readonly Correction[] {
     this.#heardMs = this.#core.platform.clock.nowMs();
+    this.#corrections = this.#heardMs - this.#repliedMs < REPLY_MS ? this.#kept(this.#corrections) : [];
+    return this.#corrections;
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#core.platform;
     while (!signal.aborted) {
-      const silentMs = this.#heardMs === undefined ? 0 : clock.nowMs() - this.#heardMs;
-      await sleep(clock, silentMs < SILENCE_MS ? SILENCE_MS - silentMs : await this.#ask(signal), signal);
+      const waitMs = this.#corrections.length > 0 ? 0 : SILENCE_MS - this.#silentMs;
+      await sleep(clock, waitMs > 0 ? waitMs : await this.#ask(signal), signal);
     }
+  }
+
+  get #silentMs(): number {
+    return this.#heardMs === undefined ? 0 : this.#core.platform.clock.nowMs() - this.#heardMs;
   }
 
   /** Returns the pause before the next question. Without a reply, the last corrections stay, as they are newer than the watch. */
   async #ask(signal: AbortSignal): Promise<number> {
-    const heardMs = this.#heardMs;
     const input = { query: { name: this.#name }, retries: 0, isBackground: true, isAside: true };
     try {
       const { items } = await this.#core.caller.call("balance.corrections", input, { signal, timeoutMs: ASK_MS });
-      if (heardMs === this.#heardMs) this.#apply(items);
+      this.#repliedMs = this.#core.platform.clock.nowMs();
+      this.#corrections = this.#silentMs < SILENCE_MS ? this.#kept(items) : items;
+      this.#table.apply(this.#corrections);
       return PAUSE_MS;
     } catch (error) {
       return isRetryable(error) ? PAUSE_MS : REFUSED_MS;
     }
   }
+
+  /** Beside a watch that is up to date, a correction can only make a healthy instance a last resort. */
+  #kept(corrections: readonly Correction[]): Correction[] {
+    return corrections.filter(({ id, health }) => health === "unreachable" && this.#table.isInUse(id));
+  }
 }
 
 /** Returns an instance with its correction. An instance that the node has taken out stays a last resort, so no choice becomes empty. */
 export function corrected(stored: FollowedInstance, correction: Correction | undefined): FollowedInstance {
-  if (correction?.definedIndex !== stored.definedIndex) return stored;
+  if (correction === undefined) return stored;
+  // `dister recover` changes each `definedIndex`, and a port stays closed through that.
+  const isPortClosed = correction.health === "unreachable" && isHealthy(stored);
+  if (!isPortClosed && correction.definedIndex !== stored.definedIndex) return stored;
   const instance = { ...stored, health: correction.health };
   if (usability(instance) !== "none") return instance;
   return usability(stored) === "none" ? stored : { ...stored, health: "unreachable" };

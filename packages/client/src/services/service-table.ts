@@ -110,8 +110,11 @@ export class ServiceTable {
     this.#core = core;
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
     this.#acknowledgments = new Acknowledgments(core, name, this);
-    this.#corrections = new NodeCorrections(core, name, (corrections) => {
-      if (this.#correct(corrections)) this.#notify();
+    this.#corrections = new NodeCorrections(core, name, {
+      apply: (corrections) => {
+        if (this.#correct(corrections)) this.#notify();
+      },
+      isInUse: (id) => this.#isInUse(id),
     });
     const correcting = tasks.run((signal) => this.#corrections.run(signal));
     const following = tasks.run((signal) => this.#follow(signal));
@@ -240,11 +243,11 @@ export class ServiceTable {
     const options = { signal, isRepeated, keepsLastResorts: true };
     const states = followState(this.#core, { service: this.name }, options, (event) => event);
     for await (const { entries, changes, logId } of states) {
-      this.#corrections.heardFromWatch();
       // Observers must not see the state between the corrections and the changes, in which a lost instance is back.
       const wasCorrected = this.#correct([]);
       if (changes === undefined) this.#load([...entries.values()]);
       else this.#apply(changes);
+      this.#correct(this.#corrections.heardFromWatch());
       this.#logId = logId;
       this.#waited.abort();
       if (wasCorrected || changes?.length !== 0) this.#notify();

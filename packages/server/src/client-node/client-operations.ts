@@ -60,7 +60,7 @@ export class ClientOperations {
   ownStatus(secret: string | undefined): ClientStatus {
     const { view } = this;
     const corrections = view.corrections && {
-      count: view.corrections.count,
+      ...view.corrections,
       instances: view.corrections.instances.filter(({ service }) => this.#parts.cache.mayRead(secret, service)),
     };
     return { ...view, corrections, callers: [], members: [], quorum: null, memberEvents: [] };

@@ -12,8 +12,9 @@ import {
   type Timer,
 } from "@dister/types";
 import type { MachineChange, ServiceChange } from "@dister/types/internal";
+import { overdueMsMax } from "../peers/overdue-leases.ts";
 import type { Presence } from "./presence.ts";
-import { overdueMsMax, ReturningAgents } from "./returning-agents.ts";
+import { ReturningAgents } from "./returning-agents.ts";
 import type { Term } from "./term.ts";
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "./ttl-deadlines.ts";
 

@@ -1,19 +1,10 @@
 import type { Clock } from "@dister/types";
 import { AGENT_SILENT_MS } from "../peers/agent-messages.ts";
+import { OVERDUE_MS_MAX } from "../peers/overdue-leases.ts";
 import type { Presence } from "./presence.ts";
 
-/** The longest time by which the end of a TTL is postponed, in milliseconds. */
-const OVERDUE_MS_MAX = 60_000;
-/** That time is shorter in a small fleet, which is soon back: enough to connect again, and a little more for each machine. */
-const RECONNECT_MS = 5_000;
-const OVERDUE_MS_PER_MACHINE = 1_100;
 /** When no agent has returned for this many milliseconds, the fleet is complete. */
 const RETURN_GAP_MS = 7_500;
-
-/** Returns the longest time by which the end of a TTL is postponed in a fleet of this size, in milliseconds. */
-export function overdueMsMax(machineCount: number): number {
-  return Math.min(OVERDUE_MS_MAX, RECONNECT_MS + machineCount * OVERDUE_MS_PER_MACHINE);
-}
 
 /** The first heartbeat of an agent after a silence that began at `heardMs`. */
 interface Return {

@@ -225,7 +225,7 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
   gauge(
     registry,
     "dister_corrected_instances",
-    "Instances that this node has corrected in its answers by its own checks and connections. It is 0 unless its state is stale.",
+    "Instances that this node has corrected in its answers by its own checks and connections. It is 0 except in an outage, and for a short time after it.",
     () => source.correctedCount(),
   );
   gauge(registry, "dister_kv_keys", "Keys in the applied state.", () => source.keyCount());

@@ -184,9 +184,13 @@ const CorrectionsSchema = z
           .describe("The result of the node's own check, or a port that has refused a connection or has not answered."),
       }),
     ).describe("The first 20 of them."),
+    isUpToDate: z
+      .literal(true)
+      .optional()
+      .describe("Present if the state is no longer stale, but a new leader may not have found the dead instances yet."),
   })
   .meta({ id: "Corrections" });
-/** What a node has corrected in its answers, while its state is stale. */
+/** What a node has corrected in its answers in an outage. */
 export type CorrectionsReport = Readonly<z.output<typeof CorrectionsSchema>>;
 
 const ofEveryNode = {
@@ -209,7 +213,7 @@ const ofEveryNode = {
     .describe("When the first certificate in the chain of this node expires, ISO 8601 in UTC."),
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
   corrections: CorrectionsSchema.optional().describe(
-    "Present while the state of this node is stale, and the node corrects its answers by what it can see itself.",
+    "Present while the node corrects its answers by what it can see itself: while its state is stale, and for a short time after.",
   ),
 };
 

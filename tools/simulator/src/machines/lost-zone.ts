@@ -13,7 +13,7 @@ const PORT = 7;
 /** Instances without an agent or a check: two in the zone that stays, and one in the zone with the majority. */
 const HOSTS = { lasting: "198.51.100.11", dying: "198.51.100.12", far: "198.51.100.13" };
 /** The times within which answers must be right, in a small fleet. */
-const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 5_000 };
+const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 7_000, judgment: 80_000 };
 const CONNECT_MS = 1_200;
 
 type Observer = AgentMachine | Server;
@@ -108,9 +108,15 @@ export class LostZone {
     for (const heal of heals) heal();
     this.#isCut = false;
     await this.#sleep(LIMITS_MS.reunion);
+    await this.#expect("reunions", askers, () => ({ present: [], absent: [HOSTS.dying] }));
+    const hasAgain = (wanted: string) => (at: number) => {
+      return { present: before[at]!.filter((host) => host === wanted), absent: [] };
+    };
+    await this.#sleep(slowerMs);
+    await this.#expect("reunions", askers, hasAgain(HOSTS.far));
+    await this.#sleep(LIMITS_MS.judgment - LIMITS_MS.reunion - slowerMs);
     // The cluster cannot know that an instance without a check is dead.
-    const dying = (at: number): string[] => before[at]!.filter((host) => host === HOSTS.dying);
-    await this.#expect("reunions", askers, (at) => ({ present: dying(at), absent: [] }));
+    await this.#expect("reunions", askers, hasAgain(HOSTS.dying));
     this.#world.count(this.#isWholeZone ? "lost zones" : "lost majorities");
   }
 

@@ -157,10 +157,10 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: "corrections-outlast-outage",
-    bug: "a node keeps its corrections when it is up to date again",
+    bug: "a node keeps its corrections long after it is up to date again",
     rule: "reunions",
     file: "server/src/features/corrections/corrections.ts",
-    find: "this.#outage === undefined || this.#staleMs >= STALE_MS",
+    find: "!this.#hasLeaderJudged(this.#outage)",
     replace: "true",
   },
 ];

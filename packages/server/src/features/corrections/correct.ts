@@ -55,6 +55,19 @@ export function correct(
   return isAnyReachable ? [...byChecks, ...byPorts] : byChecks;
 }
 
+/**
+ * Returns the corrections that a node keeps when it is up to date again: those for closed ports, unless the cluster has since changed
+ * the status of the instance, or another process has registered it. `definedIndex` cannot tell, because `dister recover` changes each.
+ * @param stale - the instances as they were while the state was stale.
+ */
+export function keptCorrections(corrections: readonly Correction[], stale: readonly ServiceInstance[]): Correction[] {
+  const byId = new Map(stale.map((instance) => [instance.id, instance]));
+  return corrections.filter(({ instance, reason }) => {
+    const old = byId.get(instance.id);
+    return reason === "portClosed" && old?.sinceMs === instance.sinceMs && old.lease === instance.lease;
+  });
+}
+
 /** Whether callers may be sent to an instance, if only as a last resort. An instance with weight 0 could not be one. */
 export function getsTraffic(instance: ServiceInstance): boolean {
   const { weight, health, consul } = instance;

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import type { ProbeResult } from "@dister/health";
 import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { NO_LOGGER, type Service } from "@dister/types";
+import { NO_LOGGER, type Service, type ServiceInstance } from "@dister/types";
 import { type Check, DEFAULT_PORTS, hexIdOf } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
@@ -30,9 +30,11 @@ class Node {
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
+  /** The age of the state while it is fresh. */
+  ageMs = 0;
   readonly logged: unknown[] = [];
   readonly clock = new ManualClock();
-  readonly service: Service;
+  service: Service;
 
   constructor(service: Service, { seed = 1, machineCount = 3 } = {}) {
     const { clock } = this;
@@ -46,8 +48,8 @@ class Node {
       checker: { connect, vote: () => this.vote },
       zone: () => "here",
       machineCount: () => machineCount,
-      ageMs: () => (this.isFresh ? 0 : Number.POSITIVE_INFINITY),
-      service: () => service,
+      ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),
+      service: () => this.service,
       clock,
       rng: new SeededRng(seed),
       logger: { ...NO_LOGGER, info: (_message, fields) => void this.logged.push(fields) },
@@ -74,7 +76,7 @@ function busiestSecond(timesMs: readonly number[]): number {
   return Math.max(...sorted.map((fromMs, at) => sorted.findLastIndex((ms) => ms < fromMs + 1_000) - at + 1));
 }
 
-test("a service that was asked for before an outage has the right first answer, until the node is up to date", async () => {
+test("a service that was asked for before an outage has the right first answer, until a leader has judged", async () => {
   const node = new Node(serviceAt([1, 2]));
   node.results.set(2, REFUSED);
   node.ask();
@@ -86,6 +88,11 @@ test("a service that was asked for before an outage has the right first answer, 
   expect(node.corrections.report()).toEqual({ count: 1, instances });
 
   node.isFresh = true;
+  expect(node.ask()).toEqual([1]);
+  // The lease of 15 seconds, and the 8.3 seconds for which a leader may wait for three machines.
+  await node.pass(23_000);
+  expect([node.ask(), node.corrections.report()]).toEqual([[1], { count: 1, instances, isUpToDate: true }]);
+  await node.pass(500);
   expect(node.corrections.corrected(node.service)).toBe(node.service);
   node.connections.length = 0;
   await node.pass(20_000);
@@ -94,6 +101,59 @@ test("a service that was asked for before an outage has the right first answer, 
   node.results.clear();
   while (node.corrections.report() === undefined) await node.pass(500);
   expect(node.ask()).toEqual([1, 2]);
+});
+
+describe("when a node with a closed port is up to date again", () => {
+  async function upToDate(): Promise<Node> {
+    const node = new Node(serviceAt([1, 2]));
+    node.results.set(2, SILENT);
+    node.ask();
+    await node.pass(16_000);
+    node.isFresh = true;
+    await node.pass(500);
+    return node;
+  }
+
+  function change(node: Node, port: number, fields: Partial<ServiceInstance>): void {
+    const instances = node.service.instances.map((one) => (one.port === port ? { ...one, ...fields } : one));
+    node.service = { ...node.service, instances, modifyIndex: node.service.modifyIndex + 1 };
+  }
+
+  test("the instance returns with the next connection, which comes no earlier than in the outage", async () => {
+    const node = await upToDate();
+    node.results.clear();
+    await node.pass(5_000);
+    expect([node.ask(), node.corrections.report()]).toEqual([[1, 2], undefined]);
+    const timesMs = node.connections.filter(({ port }) => port === 2).map(({ atMs }) => atMs);
+    expect(Math.min(...timesMs.slice(1).map((ms, at) => ms - timesMs[at]!))).toBeGreaterThanOrEqual(5_000);
+  });
+
+  test.each<[string, Partial<ServiceInstance>, number[]]>([
+    ["returns if the cluster has seen it pass again", { sinceMs: 7 }, [1, 2]],
+    ["returns if another process has registered it", { lease: 70_001 }, [1, 2]],
+    ["returns if it has moved", { port: 3 }, [1, 3]],
+    ["stays out if a recovery has given it a new index", { definedIndex: 1e9 }, [1]],
+  ])("the instance %s", async (_name, fields, ports) => {
+    const node = await upToDate();
+    change(node, 2, fields);
+    expect(node.ask()).toEqual(ports);
+  });
+
+  test("a drain of the other instance counts at once, and leaves an answer", async () => {
+    const node = await upToDate();
+    change(node, 1, { mode: "draining" });
+    expect(node.ask()).toEqual([2]);
+  });
+
+  test("the instance never returns if the leader is lost again", async () => {
+    const node = await upToDate();
+    await node.pass(20_000);
+    for (; node.ageMs < 20_000; node.ageMs += 500) {
+      await node.pass(500);
+      expect(node.ask()).toEqual([1]);
+    }
+    expect(node.corrections.report()).toEqual({ count: 1, instances: [expect.anything()] });
+  });
 });
 
 test("a choice leaves a zone whose ports have closed in an outage, and returns when they open", async () => {
@@ -150,7 +210,7 @@ test("a node does not connect to its own loopback", async () => {
   expect(new Set(node.connections.map(({ port }) => port))).toEqual(new Set([5]));
 });
 
-test("the result of an own check counts only for the definition that the node has stored", async () => {
+test("the result of an own check counts only for the stored definition, and only while the state is stale", async () => {
   const node = new Node(
     serviceAt([1], () => ({ agent: hexIdOf(new Uint8Array(8).fill(1)), checks: [{ type: "tcp" }] })),
   );
@@ -160,6 +220,8 @@ test("the result of an own check counts only for the definition that the node ha
   node.vote = { ...node.vote, definedIndex: 1 };
   await node.pass(500);
   expect(node.ask()).toEqual([]);
+  node.isFresh = true;
+  expect(node.ask()).toEqual([1]);
 });
 
 test("MySQL gets no connections, even at the port of a node", async () => {

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Logger, Service, Timer } from "@dister/types";
 import type { CorrectionsReport } from "@dister/types/internal";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
+import { overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
 import { watchedAddress } from "./watched-address.ts";
 import { needsWitness, Witnesses } from "./witnesses.ts";
@@ -25,10 +27,11 @@ interface CorrectionsParts extends OutageParts {
 }
 
 /**
- * Corrects the answers of DNS and of balancing while the state of this node is stale, by what the node can see itself.
+ * Corrects the answers of DNS and of balancing in an outage, by what the node can see itself.
  *
  * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it notes the names, and surveys the witnesses), in an *outage*
- * (`#outage` is set), or *stopped*. No correction outlasts an outage.
+ * (`#outage` is set), or *stopped*. An outage begins when the state is stale. It lasts until the node is up to date again, and a new leader
+ * has had the time to find the dead instances. No correction outlasts an outage.
  */
 export class Corrections {
   readonly #parts: CorrectionsParts;
@@ -68,7 +71,9 @@ export class Corrections {
         return { service: service.name, id: instance.id, reason };
       }),
     );
-    return { count: all.length, instances: all.slice(0, REPORTED_MAX) };
+    const report = { count: all.length, instances: all.slice(0, REPORTED_MAX) };
+    if (outage.upToDateSinceMs === undefined) return report;
+    return all.length === 0 ? undefined : { ...report, isUpToDate: true };
   }
 
   stop(): void {
@@ -85,13 +90,35 @@ export class Corrections {
     return Math.min(ageMs(), clock.nowMs() - this.#startMs);
   }
 
-  /** Ends the outage if the node is up to date. */
+  /** Ends the outage if it is over. */
   #currentOutage(): Outage | undefined {
-    if (this.#outage === undefined || this.#staleMs >= STALE_MS) return this.#outage;
+    if (this.#outage === undefined) return undefined;
+    this.#noteFreshness(this.#outage);
+    if (!this.#hasLeaderJudged(this.#outage)) return this.#outage;
     this.#outage.end();
     this.#outage = undefined;
     this.#parts.logger.info("up to date again, no longer correcting answers");
     return undefined;
+  }
+
+  #noteFreshness(outage: Outage): void {
+    const isUpToDate = this.#staleMs < STALE_MS;
+    const wasUpToDate = outage.upToDateSinceMs !== undefined;
+    if (isUpToDate === wasUpToDate) return;
+    outage.setUpToDate(isUpToDate);
+    if (!isUpToDate) return this.#beginCorrecting(outage);
+    this.#parts.logger.info("up to date again, still correcting answers by connections");
+  }
+
+  /**
+   * Whether the state is from after the last time at which a new leader ends the lease of a dead machine. Behind a firewall, the leader
+   * has no earlier evidence. If the leader is lost again, the state gets no newer, so the outage goes on.
+   */
+  #hasLeaderJudged({ upToDateSinceMs }: Outage): boolean {
+    if (upToDateSinceMs === undefined) return false;
+    const { clock, machineCount } = this.#parts;
+    const leasesEndMs = upToDateSinceMs + CONFIG_DEFAULTS.Agent.leaseMs + overdueMsMax(machineCount());
+    return clock.nowMs() - this.#staleMs >= leasesEndMs;
   }
 
   #tick(): void {
@@ -102,7 +129,7 @@ export class Corrections {
       this.#forgetOldNames();
       this.#surveyWitnesses();
     } else this.#logChanges();
-    const delayMs = Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs);
+    const delayMs = this.#outage === undefined ? Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs) : OUTAGE_TICK_MS;
     const isIdle = this.#asked.size + this.#askedBefore.size === 0;
     this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
   }
@@ -113,10 +140,14 @@ export class Corrections {
   }
 
   #beginOutage(): void {
-    this.#parts.logger.warn("the state is stale, correcting answers by own checks and connections");
     this.#witnesses.endSurvey();
     this.#outage = new Outage(this.#parts, this.#witnesses, () => --this.#lastIndex);
-    this.#outage.watch(this.#askedServices());
+    this.#beginCorrecting(this.#outage);
+  }
+
+  #beginCorrecting(outage: Outage): void {
+    this.#parts.logger.warn("the state is stale, correcting answers by own checks and connections");
+    outage.watch(this.#askedServices());
     this.#logged = { report: NO_CORRECTIONS, atMs: this.#parts.clock.nowMs() };
   }
 

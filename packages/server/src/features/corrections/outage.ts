@@ -2,7 +2,7 @@ import { checkKey, instanceKey, zoneOf } from "@dister/model/services";
 import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Checker } from "../health/checker.ts";
-import { type Correction, correct, type OwnResult, type PortState, type Seen } from "./correct.ts";
+import { type Correction, correct, keptCorrections, type OwnResult, type PortState, type Seen } from "./correct.ts";
 import { PortWatch } from "./port-watch.ts";
 import { watchedAddress } from "./watched-address.ts";
 import { needsWitness, WITNESS_PORT, type Witnesses } from "./witnesses.ts";
@@ -35,6 +35,9 @@ export class Outage {
   readonly #witnesses: Witnesses;
   /** By the name of the service, and then by its stored `modifyIndex`. */
   readonly #known = new Map<string, Map<number, Corrected & { readonly atMs: number }>>();
+  /** The instances of each service, as this node last saw them while its state was stale. */
+  readonly #staleInstances = new Map<string, readonly ServiceInstance[]>();
+  #upToDateSinceMs: number | undefined;
 
   /** @param nextIndex - returns a `modifyIndex` that no service has had. */
   constructor(parts: OutageParts, witnesses: Witnesses, nextIndex: () => number) {
@@ -44,8 +47,20 @@ export class Outage {
     this.#ports = new PortWatch({ ...parts, connect: (address) => witnesses.connect(address) });
   }
 
+  /** Undefined while the state is stale. */
+  get upToDateSinceMs(): number | undefined {
+    return this.#upToDateSinceMs;
+  }
+
+  /** A node that is up to date goes on with its connections, but adds no port, and has only the {@link keptCorrections}. */
+  setUpToDate(isUpToDate: boolean): void {
+    this.#upToDateSinceMs = isUpToDate ? this.#parts.clock.nowMs() : undefined;
+    this.#known.clear();
+  }
+
   /** Starts the connections to the instances of these services, first to those in the zone of this node. */
   watch(services: readonly Service[]): void {
+    for (const { name, instances } of services) this.#staleInstances.set(name, instances);
     const zone = this.#parts.zone();
     const instances = services.flatMap((service) => service.instances);
     const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
@@ -58,10 +73,10 @@ export class Outage {
     const versions = this.#known.getOrInsertComputed(stored.name, () => new Map());
     const last = versions.get(stored.modifyIndex);
     if (last !== undefined && atMs - last.atMs < REUSE_MS) return last;
-    const corrections = correct(stored, (instance) => this.#seen(stored.name, instance));
+    const corrections = this.#correctionsOf(stored);
     const isSame = last !== undefined && areSame(last.corrections, corrections);
     const next = { service: isSame ? last.service : this.#apply(stored, corrections), corrections, atMs };
-    if (last === undefined) this.watch([stored]);
+    if (last === undefined && this.#upToDateSinceMs === undefined) this.watch([stored]);
     if (last === undefined && versions.size === VERSIONS_MAX) versions.delete(versions.keys().next().value!);
     versions.set(stored.modifyIndex, next);
     return next;
@@ -69,6 +84,12 @@ export class Outage {
 
   end(): void {
     this.#ports.stop();
+  }
+
+  #correctionsOf(stored: Service): Correction[] {
+    const all = correct(stored, (instance) => this.#seen(stored.name, instance));
+    if (this.#upToDateSinceMs === undefined) return all;
+    return keptCorrections(all, this.#staleInstances.get(stored.name) ?? []);
   }
 
   #seen(service: string, instance: ServiceInstance): Seen {

@@ -144,8 +144,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "in an outage, only a refusal takes an instance out of the answers, and a lost machine stays",
     rule: "lost-zones",
     file: "server/src/features/corrections/port-watch.ts",
-    find: ' || failure === "timeout" || failure === "unreachable"',
-    replace: "",
+    find: 'failure === "timeout" || failure === "unreachable"',
+    replace: "false",
   },
   {
     name: "outage-ignores-own-checks",

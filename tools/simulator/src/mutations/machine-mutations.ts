@@ -136,7 +136,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a subscription that moves to another server misses the changes in between",
     rule: "true-drains",
     file: "server/src/features/subscriptions/served-subscription.ts",
-    find: "addChangedSince(logId, all, state, this.#unsent);",
+    find: "addChangedSince(logId, copied, state, this.#unsent);",
     replace: "",
   },
   {

@@ -1,7 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { authorityPath, createKey, withFirstSecret } from "@dister/certificates";
@@ -18,34 +16,7 @@ const signer = { group: "g", secrets: ["old"], wallMs: Date.now() };
 const first = await firstAuthority(signer);
 const second = await nextAuthority(first, signer);
 
-/** A clock whose timers all end at once. */
-function hastyClock(day: () => number): Clock {
-  let nowMs = 0;
-  return {
-    nowMs: () => nowMs,
-    wallMs: () => signer.wallMs + day() * DAY_MS,
-    setTimer(ms, run) {
-      nowMs += ms;
-      const timer = setImmediate(run);
-      return { cancel: () => clearImmediate(timer) };
-    },
-  };
-}
-
-/** A server that closes each connection, and records when it came. */
-async function countingIssuer() {
-  const clock = hastyClock(() => 0);
-  const timesMs: number[] = [];
-  const server = createServer((socket) => {
-    timesMs.push(clock.nowMs());
-    socket.destroy();
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close());
-  return { clock, timesMs, issuer: `127.0.0.1:${(server.address() as AddressInfo).port}` };
-}
-
-/** The only server of a cluster. */
+/** The only server of a cluster, on a clock whose timers all end at once. */
 async function leader(own: Authority, stored: Authority | undefined, Secret = ["old"], former = "") {
   const directory = mkdtempSync(join(tmpdir(), "dister-renewal-"));
   const files = { cert: join(directory, "node.pem"), key: join(directory, "key.pem"), ca: join(directory, "ca.pem") };
@@ -53,7 +24,16 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
   writeFileSync(files.ca, own.cert);
   writeFileSync(authorityPath(files), JSON.stringify(own));
   const node = { stored, day: 0, addresses: ["127.0.0.1"], isRemoved: false, errors: 0, files };
-  const clock = hastyClock(() => node.day);
+  let nowMs = 0;
+  const clock: Clock = {
+    nowMs: () => nowMs,
+    wallMs: () => signer.wallMs + node.day * DAY_MS,
+    setTimer(ms, run) {
+      nowMs += ms;
+      const timer = setImmediate(run);
+      return { cancel: () => clearImmediate(timer) };
+    },
+  };
   const network = { interfaces: () => node.addresses.map((address) => ({ address, prefixLength: 8, internal: true })) };
   const logger = { ...NO_LOGGER, error: () => void node.errors++ };
   const FormerSecretFile = join(directory, "former");
@@ -134,25 +114,6 @@ test("a renewal that cannot write is reported, and repeated", async () => {
   expect(node.endDay()).toBe(90);
   rmSync(obstacle, { recursive: true });
   await until(() => node.endDay() === 151);
-});
-
-test("a client node that is still served asks for the CA as soon as one server refuses it", async () => {
-  const { files } = await leader(first, first);
-  const refusedMs = 20_000;
-  const { clock, timesMs, issuer } = await countingIssuer();
-  const config = ConfigSchema.parse({ Group: "g", Secret: ["old"], Tls: { ...files, issuers: [issuer] } });
-  const parts = { name: "c", network: { interfaces: () => [] }, clock, rng: { next: () => 1 }, logger: NO_LOGGER };
-  const renewal = new CertificateRenewal(config, parts);
-  await renewal.prepare();
-  renewal.start({
-    isReady: () => true,
-    isRefused: () => clock.nowMs() >= refusedMs,
-    servers: () => [],
-    reload: async () => {},
-  });
-  onTestFinished(() => renewal.stop());
-  await until(() => timesMs.some((ms) => ms > 0));
-  expect(timesMs.find((ms) => ms > 0)).toBe(refusedMs);
 });
 
 test("a removed member does not sign", async () => {

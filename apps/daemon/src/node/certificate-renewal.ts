@@ -36,7 +36,7 @@ const UNREACHABLE = /^(?:0\.0\.0\.0$|::$|fe80:)/;
 export interface RenewedNode {
   isReady(): boolean;
   /**
-   * On a client node, whether a handshake with any server fails. Without that, a node that is not ready has no reason to ask for the CA,
+   * On a client node, whether a handshake with a server fails. Without that, a node that is not ready has no reason to ask for the CA,
    * and the servers of a fleet have enough to do after an outage.
    */
   readonly isRefused?: () => boolean;
@@ -151,12 +151,11 @@ export class CertificateRenewal {
   }
 
   /**
-   * Returns the reasons to check at once whether the certificate or the CA needs an update. One reason is that the node is shut
-   * out, because the cluster may have replaced its CA. A client node acts at the first server that refuses it, before it loses the last.
+   * Returns the reasons to check at once whether the certificate or the CA needs an update. One reason is that the node is not
+   * ready, because the cluster may have replaced its CA while the node was disconnected.
    */
   #reasons(node: RenewedNode): string[] {
     const reasons = {
-      refused: node.isRefused?.() === true,
       unready: !node.isReady() && (node.isRefused?.() ?? true),
       due: this.#isDue(),
       moved: this.servers.lacks(node.servers()),

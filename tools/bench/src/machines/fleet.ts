@@ -157,7 +157,7 @@ export class Fleet {
     const { site, processes } = this.#parts;
     const { fate } = plan;
     const kind = plan.number < DAEMON_COUNT ? "daemon" : this.#parts.kind;
-    const hasLocks = kind !== "daemon" && locksOf(plan).length > 0;
+    const hasLocks = kind === "daemon" ? site.work === "real" : locksOf(plan).length > 0;
     let host = this.hosts.findLast(
       ({ options }) => options.kind === kind && options.fate === fate && options.hasLocks === hasLocks,
     );

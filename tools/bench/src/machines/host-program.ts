@@ -28,7 +28,7 @@ const LOWEST_PRIORITY = 19;
 const STARTS = { "stand-in": startStandIn, whole: startWholeNode, daemon: startDaemon };
 
 process.on("disconnect", () => process.exit());
-const [root, kind] = process.argv.slice(2) as [string, NodeKind];
+const [root, kind, urgency] = process.argv.slice(2) as [string, NodeKind, "urgent" | "patient"];
 const machines: Machine[] = [];
 /** The machines for which a command is still waiting. */
 const waiting = new Set<Machine>();
@@ -61,7 +61,7 @@ const commands = {
 // A host ends by a signal, so it would never write the cache by itself.
 flushCompileCache();
 // Real machines take no CPU time from their servers. On Linux, each thread has its own priority.
-const priority = Math.min(LOWEST_PRIORITY, getPriority() + LOWEST_PRIORITY);
+const priority = Math.min(LOWEST_PRIORITY, getPriority() + (urgency === "urgent" ? 0 : LOWEST_PRIORITY));
 for (const thread of readdirSync("/proc/self/task")) setPriority(Number(thread), priority);
 connectFromOwnAddresses();
 keepMachinesOfListeners();

@@ -14,7 +14,7 @@ interface HostOptions {
   readonly root: string;
   readonly kind: NodeKind;
   readonly fate: MachinePlan["fate"];
-  /** Machines with locks have their own hosts. Otherwise their renewals would wait for the event loop of 500 other machines. */
+  /** Machines with locks have their own hosts, of normal priority. Otherwise their renewals would wait for the CPU time of others. */
   readonly hasLocks: boolean;
   readonly isProfiled: boolean;
 }
@@ -35,9 +35,10 @@ export class Host {
   }
 
   async start(): Promise<void> {
-    const { name, root, kind, isProfiled } = this.options;
+    const { name, root, kind, hasLocks, isProfiled } = this.options;
     const preload = `--import=${NODE_CODE}?${encodeURIComponent(root)}`;
-    this.process = this.#starter.start(name, [...FLAGS, preload, PROGRAM, root, kind], isProfiled);
+    const urgency = hasLocks ? "urgent" : "patient";
+    this.process = this.#starter.start(name, [...FLAGS, preload, PROGRAM, root, kind, urgency], isProfiled);
     this.process.child.on("message", ({ id, result, failure }: { id: number; result: unknown; failure?: string }) => {
       if (failure === undefined) this.#calls.get(id)?.resolve(result);
       else this.#calls.get(id)?.reject(new Error(failure));

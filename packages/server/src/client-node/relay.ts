@@ -3,7 +3,7 @@ import { type Clock, DisterError, type NodeId } from "@dister/types";
 import type { AdapterReply, RelayedRequest } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import type { AgentLink } from "../features/agents/agent.ts";
-import { classifyError, RETRY_MS, unknownOutcome } from "../gateway/retry.ts";
+import { classifyError, retryPauseMs, unknownOutcome } from "../gateway/retry.ts";
 import type { AgentCredentials } from "../peers/agent-messages.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import { decodeRelayedReply, EARLIER_ATTEMPTS_MAX } from "../transport/forwarded.ts";
@@ -111,7 +111,8 @@ export class Relay implements AgentLink {
         if (classifyError(error) === "unknown" && !this.#canRepeat(request, server!)) throw unknownOutcome("", error);
         const isOver = (!needsLeader && clock.nowMs() >= endMs) || attempts.unknown.length > EARLIER_ATTEMPTS_MAX;
         if (isOver) throw failure;
-        if (!needsLeader) await sleep(clock, RETRY_MS);
+        const leftMs = endMs - clock.nowMs();
+        if (!needsLeader) await sleep(clock, retryPauseMs(servers.holdMs - leftMs, leftMs));
       }
       if (server !== undefined) url = request.repeatUrl?.(clock.nowMs() - startMs) ?? url;
     }

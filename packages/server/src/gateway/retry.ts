@@ -5,6 +5,15 @@ import type { Peers } from "../peers/peers.ts";
 
 /** Delay between two attempts. */
 export const RETRY_MS = 15;
+const RETRY_MS_MAX = 250;
+
+/**
+ * Returns the pause before the next attempt of a request that has been failing for some time, in milliseconds. It is a tenth of that
+ * time, so a short election costs little more, and the requests that pile up in an outage do not keep their node busy.
+ */
+export function retryPauseMs(failingMs: number, leftMs: number): number {
+  return Math.max(RETRY_MS, Math.ceil(Math.min(failingMs / 10, RETRY_MS_MAX, leftMs)));
+}
 
 export interface LeaderCaller {
   readonly peers: Pick<Peers, "atLeader">;
@@ -38,6 +47,7 @@ export async function retryUntilKnown<T>(
 ): Promise<T> {
   const { clock } = parts;
   const attempts = { ...parts, deadlineMs: clock.nowMs() + parts.holdMs, maybeDone: false };
+  let firstFailedMs: number | undefined;
   for (;;) {
     let error: unknown;
     try {
@@ -46,8 +56,10 @@ export async function retryUntilKnown<T>(
     } catch (thrown) {
       error = thrown;
     }
-    assertRetry(attempts, error, clock.nowMs());
-    await sleep(clock, RETRY_MS);
+    const nowMs = clock.nowMs();
+    assertRetry(attempts, error, nowMs);
+    firstFailedMs ??= nowMs;
+    await sleep(clock, retryPauseMs(nowMs - firstFailedMs, attempts.deadlineMs - nowMs));
   }
 }
 

@@ -5,7 +5,7 @@ import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { NO_LOGGER, type Service, type ServiceInstance } from "@dister/types";
 import { type Check, DEFAULT_PORTS, hexIdOf } from "@dister/types/internal";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import { CHECKER_DEFAULTS, Checker } from "../health/checker.ts";
@@ -173,6 +173,19 @@ test("a choice leaves a zone whose ports have closed in an outage, and returns w
   }
   // If all ports are closed, the service may use UDP, so nothing is corrected.
   expect(choices).toEqual(["12", "34", "12", "2", "12"]);
+});
+
+test("a node that is up to date does not read the instances of a service again and again", async () => {
+  const service = serviceAt([1, 2]);
+  const node = new Node(service);
+  node.isFresh = true;
+  node.corrections.corrected(service);
+  const instances = vi.spyOn(service, "instances", "get");
+  for (const _ of [1, 2, 3]) {
+    await node.pass(60_000);
+    node.corrections.corrected(service);
+  }
+  expect(instances).not.toHaveBeenCalled();
 });
 
 test("a port that accepts connections again returns, and an unchanged service stays the same object", async () => {

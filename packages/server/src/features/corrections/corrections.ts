@@ -4,6 +4,7 @@ import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
+import type { Address } from "./port-watch.ts";
 import { watchedAddress } from "./watched-address.ts";
 import { needsWitness, Witnesses } from "./witnesses.ts";
 
@@ -37,9 +38,12 @@ export class Corrections {
   readonly #parts: CorrectionsParts;
   readonly #startMs: number;
   readonly #witnesses: Witnesses;
-  /** The names that were asked for since `#askedSinceMs`, and in the period before. */
-  #asked = new Set<string>();
-  #askedBefore = new Set<string>();
+  /**
+   * The names that were asked for since `#askedSinceMs`, and in the period before. Each has the witnesses of its service, which are
+   * looked up once in a period, because that reads all instances.
+   */
+  #asked = new Map<string, readonly Address[]>();
+  #askedBefore = new Map<string, readonly Address[]>();
   #askedSinceMs: number;
   #outage: Outage | undefined;
   #timer: Timer | undefined;
@@ -57,7 +61,7 @@ export class Corrections {
 
   /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
   corrected(stored: Service): Service {
-    this.#asked.add(stored.name);
+    if (!this.#asked.has(stored.name)) this.#asked.set(stored.name, witnessesOf(stored));
     if (this.#timer === undefined) this.#tick();
     return this.#currentOutage()?.corrected(stored).service ?? stored;
   }
@@ -135,8 +139,7 @@ export class Corrections {
   }
 
   #surveyWitnesses(): void {
-    const instances = this.#askedServices().flatMap((service) => service.instances.filter(needsWitness));
-    this.#witnesses.survey(instances.flatMap(watchedAddress));
+    this.#witnesses.survey([...this.#allAsked.values()].flat());
   }
 
   #beginOutage(): void {
@@ -164,11 +167,19 @@ export class Corrections {
     const nowMs = this.#parts.clock.nowMs();
     if (nowMs - this.#askedSinceMs < ASKED_MS) return;
     this.#askedBefore = this.#asked;
-    this.#asked = new Set();
+    this.#asked = new Map();
     this.#askedSinceMs = nowMs;
   }
 
-  #askedServices(): Service[] {
-    return [...this.#asked.union(this.#askedBefore)].sort().flatMap((name) => this.#parts.service(name) ?? []);
+  get #allAsked(): ReadonlyMap<string, readonly Address[]> {
+    return new Map([...this.#askedBefore, ...this.#asked]);
   }
+
+  #askedServices(): Service[] {
+    return [...this.#allAsked.keys()].sort().flatMap((name) => this.#parts.service(name) ?? []);
+  }
+}
+
+function witnessesOf({ instances }: Service): Address[] {
+  return instances.filter(needsWitness).flatMap(watchedAddress);
 }

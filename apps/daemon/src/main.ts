@@ -7,6 +7,7 @@ import { warnSecretFlags } from "./config/secrets.ts";
 import { warnIfReadable } from "./config/tls-files.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { type OpenLogger, openLogger } from "./logging/logger.ts";
+import { isMemoryTight } from "./machine/memory.ts";
 import { NodeSignals } from "./machine/signals.ts";
 import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
@@ -38,7 +39,7 @@ async function main(): Promise<void> {
     process.exitCode = await runOffline(command, line);
     return;
   }
-  keepHeapSmall({ growthPercent: 50 });
+  keepHeapSmall({ growthPercent: isMemoryTight() ? 25 : 50 });
   const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });
@@ -69,7 +70,7 @@ async function main(): Promise<void> {
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
   letYoungHeapGrow(() => clientCountOf(running));
-  optimizeEarly();
+  if (!isMemoryTight()) optimizeEarly();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.

@@ -12,6 +12,8 @@ const BASE_BYTES = 224 * MIB;
 const BYTES_PER_STATE_BYTE = 4;
 /** Even the smallest machine can store this much, which is enough for the environments and services of a small team. */
 const STATE_BYTES_MIN = 4 * MIB;
+/** A machine with less to spare than this, such as one of 256 MiB, cannot trade memory for speed. */
+const TIGHT_BYTES = 64 * MIB;
 
 /** The amounts of memory from which the limits of a node follow, in bytes. */
 export interface MemoryBudget {
@@ -36,4 +38,8 @@ export function memoryBudget(
   const fittingBytes = Math.max(STATE_BYTES_MIN, (machineBytes - BASE_BYTES) / BYTES_PER_STATE_BYTE);
   const spareBytes = Math.min(heapBytes, fittingBytes * BYTES_PER_STATE_BYTE);
   return { heapBytes, spareBytes, stateBytes: Math.floor(Math.min(heapBytes / 2, fittingBytes)) };
+}
+
+export function isMemoryTight(): boolean {
+  return memoryBudget().spareBytes < TIGHT_BYTES;
 }

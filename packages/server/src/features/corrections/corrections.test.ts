@@ -188,6 +188,20 @@ test("a node that is up to date does not read the instances of a service again a
   expect(instances).not.toHaveBeenCalled();
 });
 
+test.each([0, 1])("a MySQL instance that joins %i others is surveyed within seconds", async (count) => {
+  const service = serviceAt([3306]);
+  const node = new Node({ ...service, instances: service.instances.slice(0, count) });
+  node.isFresh = true;
+  node.ask();
+  await node.pass(20_000);
+  Object.assign(
+    node.service,
+    serviceAt([3306], () => ({ host: "192.0.2.2" })),
+  );
+  await node.pass(20_000);
+  expect(node.connections.at(-1)).toMatchObject({ host: "192.0.2.2", port: DEFAULT_PORTS.raft });
+});
+
 test("a port that accepts connections again returns, and an unchanged service stays the same object", async () => {
   const node = new Node(serviceAt([1, 2]));
   node.results.set(2, REFUSED);

@@ -4,7 +4,6 @@ import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
-import type { Address } from "./port-watch.ts";
 import { watchedAddress } from "./watched-address.ts";
 import { needsWitness, Witnesses } from "./witnesses.ts";
 
@@ -39,11 +38,11 @@ export class Corrections {
   readonly #startMs: number;
   readonly #witnesses: Witnesses;
   /**
-   * The names that were asked for since `#askedSinceMs`, and in the period before. Each has the witnesses of its service, which are
-   * looked up once in a period, because that reads all instances.
+   * The names that were asked for since `#askedSinceMs`, and in the period before. Each says whether its service can need
+   * witnesses. That is decided once in a period, because it reads all instances.
    */
-  #asked = new Map<string, readonly Address[]>();
-  #askedBefore = new Map<string, readonly Address[]>();
+  #asked = new Map<string, boolean>();
+  #askedBefore = new Map<string, boolean>();
   #askedSinceMs: number;
   #outage: Outage | undefined;
   #timer: Timer | undefined;
@@ -61,7 +60,7 @@ export class Corrections {
 
   /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
   corrected(stored: Service): Service {
-    if (!this.#asked.has(stored.name)) this.#asked.set(stored.name, witnessesOf(stored));
+    if (!this.#asked.has(stored.name)) this.#asked.set(stored.name, canNeedWitnesses(stored));
     if (this.#timer === undefined) this.#tick();
     return this.#currentOutage()?.corrected(stored).service ?? stored;
   }
@@ -139,7 +138,9 @@ export class Corrections {
   }
 
   #surveyWitnesses(): void {
-    this.#witnesses.survey([...this.#allAsked.values()].flat());
+    const services = [...this.#allAsked].flatMap(([name, canNeed]) => (canNeed && this.#parts.service(name)) || []);
+    const instances = services.flatMap((service) => service.instances.filter(needsWitness));
+    this.#witnesses.survey(instances.flatMap(watchedAddress));
   }
 
   #beginOutage(): void {
@@ -171,7 +172,7 @@ export class Corrections {
     this.#askedSinceMs = nowMs;
   }
 
-  get #allAsked(): ReadonlyMap<string, readonly Address[]> {
+  get #allAsked(): ReadonlyMap<string, boolean> {
     return new Map([...this.#askedBefore, ...this.#asked]);
   }
 
@@ -180,6 +181,6 @@ export class Corrections {
   }
 }
 
-function witnessesOf({ instances }: Service): Address[] {
-  return instances.filter(needsWitness).flatMap(watchedAddress);
+function canNeedWitnesses({ instances }: Service): boolean {
+  return instances.length === 0 || instances.some(needsWitness);
 }

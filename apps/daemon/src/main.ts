@@ -39,7 +39,8 @@ async function main(): Promise<void> {
     process.exitCode = await runOffline(command, line);
     return;
   }
-  keepHeapSmall({ growthPercent: isMemoryTight() ? 25 : 50 });
+  const isTight = isMemoryTight();
+  keepHeapSmall({ growthPercent: isTight ? 25 : 50 });
   const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });
@@ -70,7 +71,7 @@ async function main(): Promise<void> {
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
   letYoungHeapGrow(() => clientCountOf(running));
-  if (!isMemoryTight()) optimizeEarly();
+  if (!isTight) optimizeEarly();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.

@@ -38,6 +38,14 @@ const stage = (number: number, hasText: string | RegExp) =>
 const route = (name: RegExp) => page.getByLabel("Routes").getByRole("row", { name }).waitFor();
 const historyShows = (hasText: RegExp) => page.locator(".history li", { hasText }).waitFor();
 
+/** Nobody checks out until the test ends. */
+function stopBuying(): void {
+  web.customers.areBuying = false;
+  onTestFinished(() => {
+    web.customers.areBuying = true;
+  });
+}
+
 /** Runs a line of the shell in which `dister` reaches the cluster, and returns its output. */
 async function shell(line: string): Promise<string> {
   const env = { DISTER_URL: url, DISTER_TOKEN: secret };
@@ -208,10 +216,7 @@ describe.runIf(hasBrowser)("a bake in the console", () => {
   });
 
   test("shows a rejection with its route, the last lines, and the command, until it is dismissed", async () => {
-    web.customers.areBuying = false;
-    onTestFinished(() => {
-      web.customers.areBuying = true;
-    });
+    stopBuying();
     expect(await web.deploy("v3", QUICK)).toBe("done");
     await open(url, "#/services/web", secret);
     await route(/POST \/checkout still to come/);
@@ -239,6 +244,8 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
 
   /** Starts a rollout that does not end by itself, and waits until the page shows it. */
   async function startLongDeploy() {
+    // v3 fails every checkout, and that would end its rollout.
+    stopBuying();
     const ended = web.deploy("v3", { soak: HOUR_MS, strategy: "rolling" as const });
     await see(/soaking, \d+ s of 1 h/);
     return { ended };

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { LeaderBench } from "./leader-bench.ts";
 
 const LEASE_MS = 15_000;
-/** A fleet whose leases can wait for the longest time. */
+/** A fleet whose leases can wait for more than a minute. */
 const LARGE = 51;
 const FLAGS = { isMember: false, isCopy: false, keepsAddress: false };
 
@@ -85,6 +85,7 @@ test.each([
   [10, 16],
   [25, 32.5],
   [49, 58.9],
+  [80, 93],
 ])("while %i machines return, a dead one is kept for at most %d seconds longer", async (size, seconds) => {
   const { runUntil, away } = await fleetOf(size, size);
   const endSecond = Math.floor(LEASE_MS / 1_000 + seconds);
@@ -92,14 +93,6 @@ test.each([
   expect(away()).toEqual([]);
   await runUntil(endSecond + 1, slowly(size - 1));
   expect(away()).toContain(size - 1);
-});
-
-test("a dead machine is kept for at most a minute longer than its lease", async () => {
-  const { runUntil, away } = await fleetOf(40);
-  await runUntil(74, slowly(39));
-  expect(away()).toEqual([]);
-  await runUntil(76, slowly(39));
-  expect(away()).toContain(39);
 });
 
 test("machines that keep coming and going do not keep a dead one alive", async () => {
@@ -171,4 +164,29 @@ test("the programs of a machine that is heard, and a lease of no machine, end on
   await bench.restart();
   await runUntil(11, slowly(10));
   expect([...areAlive(), bench.state.lease(plain) !== undefined]).toEqual([false, false, false, false]);
+});
+
+test.each([
+  ["one leader", 0],
+  ["a second election", 90],
+])("with %s, a fleet that needs two minutes loses only its dead machine", async (_, electionSecond) => {
+  const { bench, runUntil, away } = await fleetOf(41, 120);
+  const areAlive = await programsOn(bench, 39);
+  await bench.restart();
+  await runUntil(electionSecond, slowly(40));
+  await bench.restart();
+  await runUntil(127, slowly(40));
+  expect([away(), areAlive()]).toEqual([[], [true, true, true]]);
+  await runUntil(131, slowly(40));
+  expect([away(), areAlive()]).toEqual([[40], [false, false, false]]);
+});
+
+test("a machine that keeps falling silent keeps its dead programs for about a minute, however large the fleet", async () => {
+  const { bench, runUntil, away } = await fleetOf(1, 120);
+  const areAlive = await programsOn(bench, 0);
+  const everyFourth = (second: number) => (second % 4 === 0 ? [0] : []);
+  await runUntil(69, everyFourth);
+  expect(areAlive()).toEqual([true, true, true]);
+  await runUntil(73, everyFourth);
+  expect([away(), areAlive()]).toEqual([[], [false, false, false]]);
 });

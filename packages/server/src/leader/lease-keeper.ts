@@ -67,7 +67,7 @@ interface OverdueTtl {
  * Each leader writes only the first renewal of a lease to the log, and tracks later renewals in memory; see
  * `ttl-deadlines.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
  * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. The
- * leases of a machine last up to a minute longer while the fleet reconnects; see {@link ReturningAgents}.
+ * leases of a machine last longer while the fleet reconnects; see {@link ReturningAgents}.
  *
  * The keeper is *starting* until the deadlines are in the log, and then *active* (`#returning` is set). Only an active keeper accepts
  * renewals. A lease whose expiry is `OVER` is never renewed again in that term.
@@ -139,7 +139,8 @@ export class LeaseKeeper {
     if (agent === undefined || leftMs <= 0) return 0;
     if (this.#returning === undefined) return SEARCH_MS;
     if (this.#renewableLeaseOf(agent) === undefined) return 0;
-    const awaitedMs = this.#returning.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs();
+    const nowMs = this.#clock.nowMs();
+    const awaitedMs = this.#returning.awaitedUntilMs(agent, ttlMs, nowMs - overdueMs) - nowMs;
     return Math.max(0, Math.ceil(Math.min(leftMs, awaitedMs)));
   }
 

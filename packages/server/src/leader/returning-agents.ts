@@ -1,6 +1,6 @@
 import type { Clock } from "@dister/types";
 import { AGENT_SILENT_MS } from "../peers/agent-messages.ts";
-import { OVERDUE_MS_MAX } from "../peers/overdue-leases.ts";
+import { AFTER_RETURN_MS_MAX } from "../peers/overdue-leases.ts";
 import type { Presence } from "./presence.ts";
 
 /** When no agent has returned for this many milliseconds, the fleet is complete. */
@@ -45,18 +45,32 @@ export class ReturningAgents {
     const returnedMs = this.#clock.nowMs();
     while (this.#returns.length > 0 && this.#returns.at(-1)!.heardMs >= heardMs) this.#returns.pop();
     this.#returns.push({ heardMs, returnedMs });
-    while (this.#returns[0]!.returnedMs < returnedMs - OVERDUE_MS_MAX) this.#returns.shift();
+    while (this.#returns[0]!.returnedMs < returnedMs - AFTER_RETURN_MS_MAX) this.#returns.shift();
   }
 
-  /** Returns the time before which a TTL of this length must not end, if it is that of the agent or of a program on its machine. */
-  awaitedUntilMs(agent: string, ttlMs: number): number {
+  /**
+   * Returns the time before which a TTL must not end, if it is that of the agent or of a program on its machine.
+   * @param dueMs - when the TTL has run out.
+   */
+  awaitedUntilMs(agent: string, ttlMs: number, dueMs: number): number {
+    // Silences that began later must not prolong the wait without end, or a machine that comes and goes would keep its dead programs.
+    const returnedMs = this.#lastReturnMs(Math.max(dueMs, this.#electedMs)) ?? dueMs;
+    return Math.min(this.#expectedUntilMs(agent, ttlMs), Math.max(dueMs, returnedMs) + AFTER_RETURN_MS_MAX);
+  }
+
+  #expectedUntilMs(agent: string, ttlMs: number): number {
     // A program cannot reach the servers before its agent does, so its TTL counts from the agent's return.
     const ownMs = Math.max(this.#presence.returnedMs(agent) ?? this.#electedMs, this.#electedMs) + ttlMs;
     const silentSinceMs = this.#silentSinceMs(this.#presence.heardMs(agent) ?? this.#electedMs);
     if (silentSinceMs === undefined) return ownMs;
-    const last = this.#returns.findLast(({ heardMs }) => heardMs <= silentSinceMs + AGENT_SILENT_MS);
-    if (last === undefined || last.returnedMs < silentSinceMs) return ownMs;
-    return Math.max(ownMs, last.returnedMs + RETURN_GAP_MS);
+    const returnedMs = this.#lastReturnMs(silentSinceMs + AGENT_SILENT_MS);
+    if (returnedMs === undefined || returnedMs < silentSinceMs) return ownMs;
+    return Math.max(ownMs, returnedMs + RETURN_GAP_MS);
+  }
+
+  /** Returns the time of the last return from a silence that had begun by the given time. */
+  #lastReturnMs(silentByMs: number): number | undefined {
+    return this.#returns.findLast(({ heardMs }) => heardMs <= silentByMs)?.returnedMs;
   }
 
   /** Returns undefined if the agent is not silent. */

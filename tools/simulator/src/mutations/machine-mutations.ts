@@ -8,7 +8,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "the lease of a late machine ends although other machines are still returning",
     rule: "late-returns",
     file: "server/src/leader/returning-agents.ts",
-    find: "last.returnedMs + RETURN_GAP_MS",
+    find: "returnedMs + RETURN_GAP_MS",
     replace: "0",
   },
   {

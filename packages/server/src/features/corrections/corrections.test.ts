@@ -104,8 +104,8 @@ test("a service that was asked for before an outage has the right first answer, 
 });
 
 describe("when a node with a closed port is up to date again", () => {
-  async function upToDate(): Promise<Node> {
-    const node = new Node(serviceAt([1, 2]));
+  async function upToDate(machineCount = 3): Promise<Node> {
+    const node = new Node(serviceAt([1, 2]), { machineCount });
     node.results.set(2, SILENT);
     node.ask();
     await node.pass(16_000);
@@ -143,6 +143,24 @@ describe("when a node with a closed port is up to date again", () => {
     const node = await upToDate();
     change(node, 1, { mode: "draining" });
     expect(node.ask()).toEqual([2]);
+  });
+
+  test("the instance stays out for as long as the leader may wait for a large fleet", async () => {
+    const node = await upToDate(100);
+    // The lease of 15 seconds, and 115 seconds for 100 machines.
+    await node.pass(129_000);
+    expect(node.ask()).toEqual([1]);
+    await node.pass(1_000);
+    expect(node.ask()).toEqual([1, 2]);
+  });
+
+  test("a node in a large fleet stops its connections after 75 seconds if the leader has judged by then", async () => {
+    const node = await upToDate(100);
+    change(node, 2, { health: "silent", sinceMs: 7 });
+    await node.pass(75_500);
+    node.connections.length = 0;
+    await node.pass(20_000);
+    expect(node.connections).toEqual([]);
   });
 
   test("the instance never returns if the leader is lost again", async () => {

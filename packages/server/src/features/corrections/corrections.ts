@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Logger, Service, Timer } from "@dister/types";
 import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
-import { overdueMsMax } from "../../peers/overdue-leases.ts";
+import { AFTER_RETURN_MS_MAX, overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
 import { watchedAddress } from "./watched-address.ts";
 import { needsWitness, Witnesses } from "./witnesses.ts";
@@ -97,11 +97,20 @@ export class Corrections {
   #currentOutage(): Outage | undefined {
     if (this.#outage === undefined) return undefined;
     this.#noteFreshness(this.#outage);
-    if (!this.#hasLeaderJudged(this.#outage)) return this.#outage;
-    this.#outage.end();
+    if (this.#hasLeaderWaited(this.#outage, overdueMsMax(this.#parts.machineCount()))) this.#endOutage();
+    return this.#outage;
+  }
+
+  /** A large fleet rarely needs all of the leader's wait, so an outage also ends when it has nothing left to correct. */
+  #endNeedlessOutage(): void {
+    if (this.#outage === undefined || !this.#hasLeaderWaited(this.#outage, AFTER_RETURN_MS_MAX)) return;
+    if (this.report() === undefined) this.#endOutage();
+  }
+
+  #endOutage(): void {
+    this.#outage?.end();
     this.#outage = undefined;
     this.#parts.logger.info("up to date again, no longer correcting answers");
-    return undefined;
   }
 
   #noteFreshness(outage: Outage): void {
@@ -114,19 +123,19 @@ export class Corrections {
   }
 
   /**
-   * Whether the state is from after the last time at which a new leader ends the lease of a dead machine. Behind a firewall, the leader
+   * Whether the state is from after the end of a dead machine's lease, if a new leader waits this long for it. Behind a firewall, the leader
    * has no earlier evidence. If the leader is lost again, the state gets no newer, so the outage goes on.
    */
-  #hasLeaderJudged({ upToDateSinceMs }: Outage): boolean {
+  #hasLeaderWaited({ upToDateSinceMs }: Outage, waitMs: number): boolean {
     if (upToDateSinceMs === undefined) return false;
-    const { clock, machineCount } = this.#parts;
-    const leasesEndMs = upToDateSinceMs + CONFIG_DEFAULTS.Agent.leaseMs + overdueMsMax(machineCount());
-    return clock.nowMs() - this.#staleMs >= leasesEndMs;
+    const leasesEndMs = upToDateSinceMs + CONFIG_DEFAULTS.Agent.leaseMs + waitMs;
+    return this.#parts.clock.nowMs() - this.#staleMs >= leasesEndMs;
   }
 
   #tick(): void {
     if (this.#isStopped) return;
     const staleMs = this.#staleMs;
+    this.#endNeedlessOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
     if (this.#outage === undefined) {
       this.#forgetOldNames();

@@ -1,7 +1,7 @@
 // The rules of state version 6 for the history of keys, for the removal of an owner, for the delays of locks, for removed
 // client nodes, and for conditional writes.
 
-import { type Command, ENTRY_KIND, ROLE, type ServiceSpec } from "@dister/types";
+import { type ChangeEvent, type Command, ENTRY_KIND, ROLE, type ServiceSpec } from "@dister/types";
 import {
   ANONYMOUS,
   encodeMembership,
@@ -219,6 +219,24 @@ describe("the removal of an owner", () => {
     ]);
     expect(store.service("web")).toMatchObject({ owner: "bob", instances: [{ id: "a", owner: "bob" }] });
     expect(Object.values(store.usage("alice").used).filter((amount) => amount !== 0)).toEqual([]);
+  });
+
+  test("tells copies of a key and of a service about the new owner", async () => {
+    const store = await start();
+    for (const name of ["alice", "bob"]) {
+      await run(store, name, put(name));
+      await run(store, name, register(instance({ weight: name.length })));
+    }
+    const [key, service] = [store.kv("k")!, store.service("web")!];
+    const events: ChangeEvent[] = [];
+    store.onChange((event) => void events.push(event));
+    await removeOwner(store, "alice", ["k"]);
+    expect(events).toMatchObject([
+      { type: "kv", record: { owner: "bob", value: "bob", version: key.version }, previous: key },
+      { type: "service", service: { owner: "bob" }, instances: [{ instance: { owner: "bob" } }] },
+    ]);
+    expect(store.kv("k")!.modifyIndex).toBeGreaterThan(key.modifyIndex);
+    expect(store.service("web")!.modifyIndex).toBeGreaterThan(service.modifyIndex);
   });
 
   test.each([

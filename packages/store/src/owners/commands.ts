@@ -37,13 +37,13 @@ const DELAY_MS_MAX = 60_000;
  * because a step can leave records behind that a later step removes.
  */
 const STEPS = [
-  ({ state }: Context, owner: string) => handOverServices(state, owner),
+  handOverServices,
   endSomeLeases,
   shortenSomeDelays,
   deleteSomeInstances,
   deleteSomeMachines,
   deleteSomeServices,
-  ({ state }: Context, owner: string) => handOverVersions(state, owner),
+  handOverVersions,
   forgetAllVersions,
   forgetSomeRequests,
 ];
@@ -55,7 +55,7 @@ export const OWNER_COMMANDS: CommandDefinitions<OwnerRemoveCommand["type"], Owne
     grows: "nothing",
     apply({ owner, keys }, context) {
       const isOwn = (key: string): boolean => context.state.keys.get(key)?.owner === owner;
-      handOverKeys(context.state, owner, keys);
+      handOverKeys(context, owner, keys);
       if (keys.length > 0) return deleteKeys(context, keys.filter(isOwn));
       return STEPS.reduce((changed, step) => changed || step(context, owner), 0);
     },

@@ -323,12 +323,29 @@ describe("txn", () => {
 });
 
 describe("earlier values", () => {
-  const record = (value: string, modifyIndex: number) => ({ key: "a", value, createIndex: 1, modifyIndex, version: 1 });
+  /** The key was created at index 5, and again at 7. */
+  const record = (value: string, modifyIndex: number) => {
+    const createIndex = Math.min(modifyIndex, 7);
+    return { key: "a", value, createIndex, modifyIndex, version: modifyIndex === createIndex ? 1 : 2 };
+  };
   const until = "2026-01-02T03:04:05.000Z";
   const versions = [
     { ...record("one\ntwo\n", 7), until, untilIndex: 9 },
     { ...record("one\n", 5), until, untilIndex: 6, author: "ann", message: "a\nb" },
   ];
+
+  test.each([
+    ["a restore or a new owner has given the key another index", 2, "2026-01-02T03:04:05Z"],
+    ["a value in between was not kept", 3, "-"],
+  ])("show no deletion if %s", async (_name, version, written) => {
+    api.on("GET /api/v1/history/a", { current: { ...record("new", 20), version }, versions: versions.slice(0, 1) });
+    expect(await dister("kv", "history", "a")).toBe(0);
+    const rows = io.out.trim().split("\n").slice(1);
+    expect(rows.map((row) => row.split(/ +/).slice(0, 2))).toEqual([
+      ["20", written],
+      ["7", "-"],
+    ]);
+  });
 
   test("are listed, compared, and written again", async () => {
     api.on("GET /api/v1/history/a", { current: record("one\n2\n", 9), versions });

@@ -1,4 +1,5 @@
 import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
+import { betweenVersions } from "@dister/model/keys";
 import { DisterError } from "@dister/types";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
@@ -24,14 +25,18 @@ type Row = Pick<KvRecord, "modifyIndex" | "author" | "message"> & { readonly val
 export async function showHistory(client: Client, key: string, flag: ShowFlag): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const records = current === null ? versions : [current, ...versions];
-  // A version records only when it was replaced. That is also the time at which the next version was written.
-  const times = new Map(versions.map(({ untilIndex, until }) => [untilIndex, until]));
-  const deletions = [...times.keys()].filter((index) => !records.some(({ modifyIndex }) => modifyIndex === index));
+  // A version records only when it was replaced. That is also the time of the next version, or of the deletion.
+  const times = new Map<number, string>();
+  const deleted: Row[] = [];
+  for (const [at, version] of versions.entries()) {
+    const { untilIndex, until, deletedBy: author } = version;
+    const next = versions[at - 1] ?? current ?? undefined;
+    const between = betweenVersions(version, next);
+    times.set(between === "nothing" ? next!.modifyIndex : untilIndex, until);
+    if (between === "deletion")
+      deleted.push({ modifyIndex: untilIndex, value: "(deleted)", ...(author && { author }) });
+  }
   const written = records.map((record): Row => ({ ...record, value: shownText(record, flag, records) }));
-  const deleted = deletions.map((modifyIndex): Row => {
-    const author = versions.find(({ untilIndex }) => untilIndex === modifyIndex)!.deletedBy;
-    return { modifyIndex, value: "(deleted)", ...(author && { author }) };
-  });
   const all = [...written, ...deleted];
   const fields = (["author", "message"] as const).filter((field) => all.some((row) => field in row));
   const rows = all

@@ -1,4 +1,5 @@
 import type { KeyHistory, KvRecord, SubscriberView } from "@dister/client";
+import { betweenVersions } from "@dister/model/keys";
 import { bytesText, countText } from "@dister/model/text";
 import { useMemo, useState } from "preact/hooks";
 import { deleteKey, rollBack } from "../actions/keys.ts";
@@ -140,8 +141,8 @@ interface VersionProps {
 
 /** A version with its author, its message, and the change that made it. */
 function Version({ version, earlier, current, isNewest }: VersionProps) {
-  const { key, value, author, message, modifyIndex } = version;
-  const replaced = earlier?.untilIndex === modifyIndex ? earlier : undefined;
+  const { key, value, author, message } = version;
+  const replaced = earlier && betweenVersions(earlier, version) === "nothing" ? earlier : undefined;
   const [isChosen, setChosen] = useState<boolean>();
   const isOpen = isChosen ?? (isNewest && replaced !== undefined);
   const noun = replaced ? "change" : "value";

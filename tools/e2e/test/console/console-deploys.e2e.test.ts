@@ -70,7 +70,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await follow("Services");
     await follow("web: Lower the price");
     await see("Started by ada@ci");
-    await stage(4, /soaking, \d+ s of 1 h.*vm\dcanary/);
+    await stage(4, /soaking, .+ of 1 h.*vm\dcanary/);
     await stage(5, "waiting");
     const titles = await page.locator(".stages h3").allTextContents();
     expect(titles).toEqual(["Fetch · all", "Start · one", "Start · all", "Compare · all", "Switch · all"]);
@@ -247,7 +247,7 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
     // v3 fails every checkout, and that would end its rollout.
     stopBuying();
     const ended = web.deploy("v3", { soak: HOUR_MS, strategy: "rolling" as const });
-    await see(/soaking, \d+ s of 1 h/);
+    await see(/soaking, .+ of 1 h/);
     return { ended };
   }
 

@@ -190,3 +190,13 @@ test("a machine that keeps falling silent keeps its dead programs for about a mi
   await runUntil(73, everyFourth);
   expect([away(), areAlive()]).toEqual([[], [false, false, false]]);
 });
+
+test("a row of elections keeps the dead programs of a machine that is heard for about a minute", async () => {
+  const { bench, runUntil } = await fleetOf(0, 120);
+  const areAlive = await programsOn(bench, 0, 30_000);
+  for (let second = 0; second < 125; second += 25) {
+    await bench.restart();
+    await runUntil(second + 25, () => []);
+  }
+  expect(areAlive()).toEqual([false, false, false]);
+});

@@ -26,14 +26,13 @@ export class ReturningAgents {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #electedMs: number;
   /** Both times rise from each return to the next, because a return replaces those whose silence did not begin earlier. */
-  readonly #returns: Return[];
+  readonly #returns: Return[] = [];
   readonly #presence: Pick<Presence, "heardMs" | "returnedMs">;
 
   constructor(clock: Pick<Clock, "nowMs">, presence: Pick<Presence, "heardMs" | "returnedMs">) {
     this.#presence = presence;
     this.#clock = clock;
     this.#electedMs = clock.nowMs();
-    this.#returns = [{ heardMs: this.#electedMs, returnedMs: this.#electedMs }];
   }
 
   /** Takes the return of an agent. @param lastHeardMs - the last sign of life before that return. */
@@ -55,7 +54,9 @@ export class ReturningAgents {
   awaitedUntilMs(agent: string, ttlMs: number, dueMs: number): number {
     // Silences that began later must not prolong the wait without end, or a machine that comes and goes would keep its dead programs.
     const returnedMs = this.#lastReturnMs(Math.max(dueMs, this.#electedMs)) ?? dueMs;
-    return Math.min(this.#expectedUntilMs(agent, ttlMs), Math.max(dueMs, returnedMs) + AFTER_RETURN_MS_MAX);
+    // An election gives only the time for the first return, or a row of elections would keep them too.
+    const limitMs = Math.max(Math.max(dueMs, returnedMs) + AFTER_RETURN_MS_MAX, this.#electedMs + RETURN_GAP_MS);
+    return Math.min(this.#expectedUntilMs(agent, ttlMs), limitMs);
   }
 
   #expectedUntilMs(agent: string, ttlMs: number): number {
@@ -63,8 +64,8 @@ export class ReturningAgents {
     const ownMs = Math.max(this.#presence.returnedMs(agent) ?? this.#electedMs, this.#electedMs) + ttlMs;
     const silentSinceMs = this.#silentSinceMs(this.#presence.heardMs(agent) ?? this.#electedMs);
     if (silentSinceMs === undefined) return ownMs;
-    const returnedMs = this.#lastReturnMs(silentSinceMs + AGENT_SILENT_MS);
-    if (returnedMs === undefined || returnedMs < silentSinceMs) return ownMs;
+    const returnedMs = this.#lastReturnMs(silentSinceMs + AGENT_SILENT_MS) ?? this.#electedMs;
+    if (returnedMs < silentSinceMs) return ownMs;
     return Math.max(ownMs, returnedMs + RETURN_GAP_MS);
   }
 

@@ -91,3 +91,18 @@ it("when all servers have failed, the last failure comes last, even that of the 
   clock.advance(2_000);
   expect(servers.ranked("key", "A")[0]).toBe("A");
 });
+
+it("the error for a missing server is reused for a second, and then names the new reason", () => {
+  const clock = new ManualClock();
+  const directory = { formed: () => [], all: () => [], get: () => undefined };
+  const discovery = { refusal: null, isBusy: false, isRemoved: false };
+  const parts = { directory, discovery, peers: peersOver({}), clock, logger: NO_LOGGER };
+  const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => undefined });
+  const first = servers.unavailable();
+  discovery.isRemoved = true;
+  clock.advance(999);
+  expect(servers.unavailable()).toBe(first);
+  expect(servers.unavailable("why").cause).toBe("why");
+  clock.advance(1);
+  expect(servers.unavailable().message).toContain("removed");
+});

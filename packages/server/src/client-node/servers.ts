@@ -28,6 +28,8 @@ const LEADERLESS_MS = 10_000;
 const DOUBT_MS = 3_000;
 /** The time limit of a probe, in milliseconds. A silent server is ranked last until then, which is longer than its connection lasts. */
 const PROBE_MS = 10_000;
+/** For how long an error repeats the same reason why no server is available, in milliseconds. */
+const REASON_MS = 1_000;
 /** The first state version whose servers serve subscriptions, and know the request ids of Consul's writes. */
 const SUBSCRIPTIONS_VERSION = 6;
 
@@ -56,6 +58,7 @@ export class Servers {
   #leaderlessSinceMs: number | null = null;
   /** When a server of any cluster was first connected. */
   #doubtSinceMs: number | undefined;
+  #noServer: { readonly error: DisterError; readonly untilMs: number } | undefined;
   #isReporting = false;
   #stopped = false;
 
@@ -228,8 +231,13 @@ export class Servers {
     return this.#silence.watch(to, call, options).catch(rethrowAsUnavailable);
   }
 
+  /** In an outage, each attempt of each held request asks for this error, so one without a cause is reused for a while. */
   unavailable(cause?: unknown): DisterError {
-    return new DisterError("DISTER_ERR_NO_SERVER", { reason: this.unavailableReason }, { cause });
+    const nowMs = this.#clock.nowMs();
+    if (cause === undefined && nowMs < (this.#noServer?.untilMs ?? nowMs)) return this.#noServer!.error;
+    const error = new DisterError("DISTER_ERR_NO_SERVER", { reason: this.unavailableReason }, { cause });
+    if (cause === undefined) this.#noServer = { error, untilMs: nowMs + REASON_MS };
+    return error;
   }
 
   /** Undefined unless the node has found servers, and can follow none of them until an operator acts. */

@@ -160,8 +160,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a node keeps its corrections long after it is up to date again",
     rule: "reunions",
     file: "server/src/features/corrections/corrections.ts",
-    find: "!this.#hasLeaderJudged(this.#outage)",
-    replace: "true",
+    find: "this.#parts.clock.nowMs() - this.#staleMs >= leasesEndMs",
+    replace: "false",
   },
 ];
 

@@ -306,7 +306,7 @@ export class Agent {
    * What this machine can see itself: the results of its checks, and the ports that it reaches.
    * @internal
    */
-  get checker(): Pick<Checker, "vote" | "connect"> {
+  get checker(): Pick<Checker, "keys" | "vote" | "connect"> {
     return this.#checker;
   }
 

@@ -45,7 +45,7 @@ class Node {
       return this.results.get(host!) ?? this.results.get(port!) ?? OPEN;
     };
     this.corrections = new Corrections({
-      checker: { connect, vote: () => this.vote },
+      checker: { connect, vote: () => this.vote, keys: () => (this.vote ? [this.vote.key] : []).values() },
       zone: () => "here",
       machineCount: () => machineCount,
       ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),
@@ -204,6 +204,24 @@ test("a node that is up to date does not read the instances of a service again a
     node.corrections.corrected(service);
   }
   expect(instances).not.toHaveBeenCalled();
+});
+
+test("in an outage, a node reads the instances of a service only while some port is closed", async () => {
+  const service = serviceAt([1, 2]);
+  const node = new Node(service);
+  node.ask();
+  await node.pass(16_000);
+  const stored = service.instances;
+  const instances = vi.spyOn(service, "instances", "get").mockReturnValue(stored);
+  const isRead: boolean[] = [];
+  for (const result of [OPEN, REFUSED, OPEN]) {
+    node.results.set(2, result);
+    await node.pass(6_000);
+    instances.mockClear();
+    await node.pass(20_000);
+    isRead.push(instances.mock.calls.length > 0);
+  }
+  expect(isRead).toEqual([false, true, false]);
 });
 
 test.each([0, 1])("a MySQL instance that joins %i others is surveyed within seconds", async (count) => {

@@ -104,7 +104,7 @@ export class Corrections {
   /** A large fleet rarely needs all of the leader's wait, so an outage also ends when it has nothing left to correct. */
   #endNeedlessOutage(): void {
     if (this.#outage === undefined || !this.#hasLeaderWaited(this.#outage, AFTER_RETURN_MS_MAX)) return;
-    if (this.report() === undefined) this.#endOutage();
+    if (this.#logged.report.count === 0 && this.report() === undefined) this.#endOutage();
   }
 
   #endOutage(): void {

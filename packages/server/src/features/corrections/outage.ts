@@ -14,7 +14,7 @@ const VERSIONS_MAX = 4;
 
 export interface OutageParts {
   /** The checker of this node's agent. */
-  readonly checker: Pick<Checker, "vote" | "connect">;
+  readonly checker: Pick<Checker, "keys" | "vote" | "connect">;
   readonly zone: () => string | undefined;
   /** The last known number of machines. */
   readonly machineCount: () => number;
@@ -87,18 +87,28 @@ export class Outage {
   }
 
   #correctionsOf(stored: Service): Correction[] {
-    const all = correct(stored, (instance) => this.#seen(stored.name, instance));
-    if (this.#upToDateSinceMs === undefined) return all;
-    return keptCorrections(all, this.#staleInstances.get(stored.name) ?? []);
+    const { name } = stored;
+    const isStale = this.#upToDateSinceMs === undefined;
+    const hasOwnChecks = this.#hasOwnChecks(name);
+    // This is the usual case, and a node is asked for hundreds of services. Their instances need not be read then.
+    if (!this.#ports.hasFailures && !(isStale && hasOwnChecks)) return [];
+    const all = correct(stored, (instance) => ({
+      checks: hasOwnChecks ? this.#ownResults(name, instance) : [],
+      port: this.#portState(instance),
+    }));
+    return isStale ? all : keptCorrections(all, this.#staleInstances.get(name) ?? []);
   }
 
-  #seen(service: string, instance: ServiceInstance): Seen {
-    const { id, agent, definedIndex, checkStates } = instance;
-    const checks = (agent === undefined ? [] : checkStates).map((check) => {
+  #hasOwnChecks(service: string): boolean {
+    const prefix = instanceKey({ service, id: "" });
+    return Iterator.from(this.#parts.checker.keys()).some((key) => key.startsWith(prefix));
+  }
+
+  #ownResults(service: string, { id, agent, definedIndex, checkStates }: ServiceInstance): Seen["checks"] {
+    return (agent === undefined ? [] : checkStates).map((check) => {
       const vote = this.#parts.checker.vote(checkKey(instanceKey({ service, id }), check.id));
       return vote?.definedIndex === definedIndex ? resultOf(vote) : undefined;
     });
-    return { checks, port: this.#portState(instance) };
   }
 
   #portState(instance: ServiceInstance): PortState | undefined {

@@ -42,6 +42,8 @@ interface Port {
 export class PortWatch {
   readonly #parts: PortWatchParts;
   readonly #ports = new Map<string, Port>();
+  /** The ports whose last connection was refused, or got no answer. */
+  readonly #failed = new Set<Port>();
   readonly #queue: PacedQueue;
   readonly #repeatMsMin: number;
 
@@ -50,6 +52,10 @@ export class PortWatch {
     this.#repeatMsMin = repeatMsMin;
     this.#parts = parts;
     this.#queue = new PacedQueue(parts.clock, CONNECTIONS_PER_SECOND, (key) => this.#connect(key));
+  }
+
+  get hasFailures(): boolean {
+    return this.#failed.size > 0;
   }
 
   /** Undefined before the first result, and for an address that checks may not use. */
@@ -70,9 +76,10 @@ export class PortWatch {
 
   keepOnly(addresses: readonly Address[]): void {
     const kept = new Set(addresses.map(({ host, port }) => writtenAddress(host, port)));
-    for (const [key, { timer }] of this.#ports) {
+    for (const [key, port] of this.#ports) {
       if (kept.has(key)) continue;
-      timer.cancel();
+      port.timer.cancel();
+      this.#failed.delete(port);
       this.#ports.delete(key);
     }
   }
@@ -104,6 +111,9 @@ export class PortWatch {
     port.timer = this.#plan(key, Math.max(this.#periodMs, this.#repeatMsMin));
     void this.#parts.connect(port.address).then((result) => {
       port.answer = answerOf(result);
+      const hasFailed = port.answer === "refused" || port.answer === "silent";
+      if (hasFailed && this.#ports.get(key) === port) this.#failed.add(port);
+      else this.#failed.delete(port);
     });
     return true;
   }

@@ -54,16 +54,19 @@ export class DialTurns {
   async #outcomeOf({ connection, done }: Dialing): Promise<Outcome> {
     const over = Promise.withResolvers<Outcome>();
     const end = (): void => over.resolve("late");
-    let timer = this.#clock.setTimer(CONNECTING_MS, () => {
+    const endIfUnanswered = (): void => {
       if (connection.isConnecting) end();
-      else timer = this.#clock.setTimer(WAITING_MS - CONNECTING_MS, end);
-    });
+    };
+    // A process that is short of CPU time runs its timers before it reads the host's answer. Further dials would slow it down more.
+    const connecting = this.#clock.setTimer(CONNECTING_MS, () => void setImmediate(endIfUnanswered));
+    const waiting = this.#clock.setTimer(WAITING_MS, end);
     done.then(
       () => over.resolve("connected"),
       () => over.resolve("failed"),
     );
     const outcome = await over.promise;
-    timer.cancel();
+    connecting.cancel();
+    waiting.cancel();
     return outcome;
   }
 }

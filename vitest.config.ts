@@ -26,7 +26,8 @@ export default defineConfig({
       { test: { name: "unit:computing", ...unit, ...group(1, 2), include: [COMPUTING] } },
       { test: { name: "unit", ...unit, ...group(2, 5), exclude: [E2E, DEEP, COMPUTING, CONSOLE] } },
       { test: { name: "unit:console", ...unit, ...group(2, 5), isolate: true, dir: inRoot("apps/console") } },
-      { test: { name: "e2e", ...limit(600_000), ...group(3, 6), include: [E2E] } },
+      // Each test runs several processes. With more tests at once, those on two slow cores miss the product's own time limits.
+      { test: { name: "e2e", ...limit(600_000), ...group(3, 4), maxConcurrency: 3, include: [E2E] } },
       // biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the deep tests.
       ...deepParts(process.env["DEEP_PART"]).map(({ name, workers, ...files }, at) => ({
         test: { name: `deep:${name}`, ...deep, ...group(4 + at, workers), ...files },

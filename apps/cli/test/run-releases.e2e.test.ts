@@ -152,7 +152,7 @@ describe.concurrent("the library in a program", () => {
 describe.concurrent("the output of a program", () => {
   test.for(["pause", "destroy"] as const)("holds nothing up after its reader calls %s()", async (fault, { expect }) => {
     const script = `seq 2000000 && seq 100000 >&2 && exec ${program.join(" ")}`;
-    const { child } = startRun(fault, ["--", "sh", "-c", script]);
+    const { child } = startRun(fault, ["--start-timeout", "1h", "--", "sh", "-c", script]);
     for (const stream of [child.stdout, child.stderr]) stream[fault]();
     const [serving] = await settled(fault, 1, "#0");
     expect([(await ask((await instancesOf(fault))[0]!.port!)).pid, serving!.restarts]).toEqual([serving!.pid, 0]);

@@ -233,11 +233,12 @@ export class Servers {
 
   /** In an outage, each attempt of each held request asks for this error, so one without a cause is reused for a while. */
   unavailable(cause?: unknown): DisterError {
+    const create = () => new DisterError("DISTER_ERR_NO_SERVER", { reason: this.unavailableReason }, { cause });
+    if (cause !== undefined) return create();
     const nowMs = this.#clock.nowMs();
-    if (cause === undefined && nowMs < (this.#noServer?.untilMs ?? nowMs)) return this.#noServer!.error;
-    const error = new DisterError("DISTER_ERR_NO_SERVER", { reason: this.unavailableReason }, { cause });
-    if (cause === undefined) this.#noServer = { error, untilMs: nowMs + REASON_MS };
-    return error;
+    if (this.#noServer === undefined || nowMs >= this.#noServer.untilMs)
+      this.#noServer = { error: create(), untilMs: nowMs + REASON_MS };
+    return this.#noServer.error;
   }
 
   /** Undefined unless the node has found servers, and can follow none of them until an operator acts. */

@@ -13,17 +13,13 @@ const PORT = 7;
 /** Instances without an agent or a check: two in the zone that stays, and one in the zone with the majority. */
 const HOSTS = { lasting: "198.51.100.11", dying: "198.51.100.12", far: "198.51.100.13" };
 /** The times within which answers must be right, in a small fleet. */
-const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 7_000, judgment: 102_000 };
-/** The most further machines for which the leader waits within `LIMITS_MS.judgment`. */
-const JUDGED_COUNT_MAX = 60;
+const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 7_000, judgment: 80_000 };
 const CONNECT_MS = 1_200;
 
 type Observer = AgentMachine | Server;
 
 interface Asker {
   readonly name: string;
-  /** Whether its fleet is so large that the leader may wait for longer than `LIMITS_MS.judgment`. */
-  readonly isStillWaiting?: boolean;
   /** Returns all hosts that callers get. */
   readonly ask: () => Promise<readonly string[] | undefined>;
 }
@@ -120,9 +116,7 @@ export class LostZone {
     await this.#expect("reunions", askers, hasAgain(HOSTS.far));
     await this.#sleep(LIMITS_MS.judgment - LIMITS_MS.reunion - slowerMs);
     // The cluster cannot know that an instance without a check is dead.
-    await this.#expect("reunions", askers, (at) =>
-      askers[at]!.isStillWaiting ? { present: [], absent: [HOSTS.dying] } : hasAgain(HOSTS.dying)(at),
-    );
+    await this.#expect("reunions", askers, hasAgain(HOSTS.dying));
     this.#world.count(this.#isWholeZone ? "lost zones" : "lost majorities");
   }
 
@@ -157,9 +151,8 @@ export class LostZone {
 function askersOn(machine: AgentMachine): Asker[] {
   const { client } = machine.startProgram("asker");
   const balance = async (): Promise<string[]> => (await client.balanceMany(SERVICE, 10)).map(({ host }) => host!);
-  const isStillWaiting = machine.furtherCount > JUDGED_COUNT_MAX;
   return [
-    { name: `DNS on ${machine.name}`, isStillWaiting, ask: () => resolve(machine, SERVICE) },
-    { name: `/balance on ${machine.name}`, isStillWaiting, ask: () => balance().catch(noInstance) },
+    { name: `DNS on ${machine.name}`, ask: () => resolve(machine, SERVICE) },
+    { name: `/balance on ${machine.name}`, ask: () => balance().catch(noInstance) },
   ];
 }

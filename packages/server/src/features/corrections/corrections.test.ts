@@ -147,10 +147,19 @@ describe("when a node with a closed port is up to date again", () => {
 
   test("the instance stays out for as long as the leader may wait for a large fleet", async () => {
     const node = await upToDate(100);
+    change(node, 2, { agent: hexIdOf(new Uint8Array(8).fill(1)) });
     // The lease of 15 seconds, and 115 seconds for 100 machines.
     await node.pass(129_000);
     expect(node.ask()).toEqual([1]);
     await node.pass(1_000);
+    expect(node.ask()).toEqual([1, 2]);
+  });
+
+  test("an instance without an agent returns after 75 seconds, however large the fleet", async () => {
+    const node = await upToDate(100);
+    await node.pass(74_000);
+    expect(node.ask()).toEqual([1]);
+    await node.pass(1_500);
     expect(node.ask()).toEqual([1, 2]);
   });
 

@@ -101,9 +101,10 @@ export class Corrections {
     return this.#outage;
   }
 
-  /** A large fleet rarely needs all of the leader's wait, so an outage also ends when it has nothing left to correct. */
-  #endNeedlessOutage(): void {
+  /** After a minute, a leader waits only for the agents of a large fleet. The outage then ends when it has nothing left to correct. */
+  #narrowOutage(): void {
     if (this.#outage === undefined || !this.#hasLeaderWaited(this.#outage, AFTER_RETURN_MS_MAX)) return;
+    this.#outage.keepOnlyForAgents();
     if (this.#logged.report.count === 0 && this.report() === undefined) this.#endOutage();
   }
 
@@ -135,7 +136,7 @@ export class Corrections {
   #tick(): void {
     if (this.#isStopped) return;
     const staleMs = this.#staleMs;
-    this.#endNeedlessOutage();
+    this.#narrowOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
     if (this.#outage === undefined) {
       this.#forgetOldNames();

@@ -38,6 +38,7 @@ export class Outage {
   /** The instances of each service, as this node last saw them while its state was stale. */
   readonly #staleInstances = new Map<string, readonly ServiceInstance[]>();
   #upToDateSinceMs: number | undefined;
+  #isOnlyForAgents = false;
 
   /** @param nextIndex - returns a `modifyIndex` that no service has had. */
   constructor(parts: OutageParts, witnesses: Witnesses, nextIndex: () => number) {
@@ -55,7 +56,13 @@ export class Outage {
   /** A node that is up to date goes on with its connections, but adds no port, and has only the {@link keptCorrections}. */
   setUpToDate(isUpToDate: boolean): void {
     this.#upToDateSinceMs = isUpToDate ? this.#parts.clock.nowMs() : undefined;
+    this.#isOnlyForAgents = false;
     this.#known.clear();
+  }
+
+  /** Ends the corrections of instances without an agent, until the state is stale again. A leader waits for none of these. */
+  keepOnlyForAgents(): void {
+    this.#isOnlyForAgents = true;
   }
 
   /** Starts the connections to the instances of these services, first to those in the zone of this node. */
@@ -96,7 +103,9 @@ export class Outage {
       checks: hasOwnChecks ? this.#ownResults(name, instance) : [],
       port: this.#portState(instance),
     }));
-    return isStale ? all : keptCorrections(all, this.#staleInstances.get(name) ?? []);
+    if (isStale) return all;
+    const kept = keptCorrections(all, this.#staleInstances.get(name) ?? []);
+    return this.#isOnlyForAgents ? kept.filter(({ instance }) => instance.agent !== undefined) : kept;
   }
 
   #hasOwnChecks(service: string): boolean {

@@ -6,7 +6,8 @@ import type { MemberNode } from "../src/index.ts";
 
 /** The number of services apart from `logs`, which runs on every machine. */
 const SERVICE_COUNT = 400;
-const WRITES_AT_ONCE = 250;
+const JOINS_AT_ONCE = 100;
+const SERVICES_AT_ONCE = 4;
 
 export const machineName = (number: number): string => `vm${String(number).padStart(4, "0")}`;
 const addressOf = (number: number): string => `127.1.${Math.floor(number / 250)}.${1 + (number % 250)}`;
@@ -14,7 +15,7 @@ const addressOf = (number: number): string => `127.1.${Math.floor(number / 250)}
 /** Adds machines with four instances each. Their leases outlast any test, and nothing checks their instances. */
 export async function plantFleet(member: MemberNode, machineCount: number): Promise<void> {
   const numbers = Array.from({ length: machineCount }, (_, number) => number);
-  await writeAll(member, numbers.map(joinOf));
+  await writeAll(member, numbers.map(joinOf), JOINS_AT_ONCE);
   const placed = numbers.flatMap((number) => servicesOn(number).map((name) => ({ name, number })));
   const commands = Array.from(
     Map.groupBy(placed, ({ name }) => name),
@@ -25,7 +26,7 @@ export async function plantFleet(member: MemberNode, machineCount: number): Prom
       return { type: "instanceSet", services: [{ ...service, instances: withAgents }] };
     },
   );
-  await writeAll(member, commands);
+  await writeAll(member, commands, SERVICES_AT_ONCE);
 }
 
 /** Ends the leases of the first machines, as if those had vanished. */
@@ -34,7 +35,7 @@ export async function loseMachines(member: MemberNode, count: number): Promise<v
     { length: count },
     (_, number) => member.components.state.machine(machineName(number))!.lease!,
   );
-  await writeAll(member, [{ type: "leaseEnd", leases, isExpiry: true }]);
+  await writeAll(member, [{ type: "leaseEnd", leases, isExpiry: true }], 1);
 }
 
 function joinOf(number: number): Command {
@@ -57,10 +58,11 @@ function servicesOn(number: number): string[] {
   return ["logs", ...[0, 1, 2].map((slot) => `app-${(3 * number + slot) % SERVICE_COUNT}`)];
 }
 
-/** On a slow machine, the outcome of a write can stay unknown. All these commands can be repeated. */
-async function writeAll(member: MemberNode, commands: readonly Command[]): Promise<void> {
-  for (let at = 0; at < commands.length; at += WRITES_AT_ONCE)
-    await Promise.all(
-      commands.slice(at, at + WRITES_AT_ONCE).map((command) => eventually(() => member.write(command))),
-    );
+/**
+ * On a slow machine, the outcome of a write can stay unknown, and it is repeated. The writes that are sent together must take a small
+ * part of the time for which a member holds them. Otherwise each repetition waits behind the last one, and ends in the same way.
+ */
+async function writeAll(member: MemberNode, commands: readonly Command[], countAtOnce: number): Promise<void> {
+  for (let at = 0; at < commands.length; at += countAtOnce)
+    await Promise.all(commands.slice(at, at + countAtOnce).map((command) => eventually(() => member.write(command))));
 }

@@ -1,6 +1,8 @@
 import { until } from "@dister/testing/internal";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { Heartbeat } from "../src/client-node/heartbeat.ts";
 import { ClientNodes } from "../src/features/client-nodes/client-nodes.ts";
+import { LeaseKeeper } from "../src/leader/lease-keeper.ts";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 import { plantFleet } from "./planted-fleet.ts";
 
@@ -113,6 +115,20 @@ it("after 50 client nodes have come and gone, heartbeats count the one machine t
   onTestFinished(() => heartbeats.mockRestore());
   await until(() => heartbeats.mock.settledResults.at(-2)?.value?.machineCount === 1, "a count of one machine");
   expect(cluster.leader!.state.machines()).toHaveLength(51);
+});
+
+it("a client node learns for how long the leader waits for machines", { tags: "slow" }, async () => {
+  const isWaiting = vi.spyOn(LeaseKeeper.prototype, "isWaiting", "get").mockReturnValue(true);
+  const starts = vi.spyOn(Heartbeat.prototype, "start");
+  onTestFinished(() => void vi.restoreAllMocks());
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  await startMachines([9]);
+  const heartbeat = starts.mock.contexts[0] as Heartbeat;
+  await until(() => heartbeat.isLeaderWaiting, "the news of the wait");
+  isWaiting.mockReturnValue(false);
+  await until(() => !heartbeat.isLeaderWaiting, "the news of its end");
+  expect(heartbeat.isFresh).toBe(true);
 });
 
 it("a machine goes back to its server after the restart of that server", { tags: "slow" }, async () => {

@@ -57,6 +57,18 @@ test.each(Object.entries(EVENTS))(
   },
 );
 
+test("the leader says that it waits from the end of the lease until it has judged, but not to a member of 0.6.0", async () => {
+  const { bench, runUntil, away } = await fleetOf(13);
+  const replyAt = async (second: number) => {
+    await runUntil(second, slowly(12));
+    return bench.leader.heard({ agents: [], reports: [], asksForWait: true });
+  };
+  expect(await replyAt(14)).toEqual([]);
+  for (let second = 16; second <= 43; second++) expect(await replyAt(second)).toEqual({ wanted: [], isWaiting: true });
+  expect(bench.leader.heard({ agents: [], reports: [] })).toEqual([]);
+  expect([await replyAt(44), away()]).toEqual([[], [12]]);
+});
+
 test.each([14, 20])("a second election after %i seconds costs no machine its lease", async (second) => {
   const { bench, runUntil, away } = await fleetOf(12);
   await bench.restart();

@@ -109,6 +109,11 @@ export class Heartbeat {
     return this.#last?.machineCount;
   }
 
+  /** True if the last reply has said that the leader waits for machines that are reconnecting. */
+  get isLeaderWaiting(): boolean {
+    return this.#last?.isLeaderWaiting ?? false;
+  }
+
   /** Returns the time until the next turn of some routine work, which a few machines do every `smallMs`. */
   routineMs(smallMs: number): number {
     const factor = Math.min((this.machineCount ?? 0) / ROUTINE.machines, ROUTINE.factorMax);

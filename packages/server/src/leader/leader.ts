@@ -1,5 +1,5 @@
 import type { Lease, LeaseId } from "@dister/types";
-import type { PeerRequest } from "../peers/peer-calls.ts";
+import type { PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import { LeaderChecks, type LeaderChecksParts } from "./checks/leader-checks.ts";
 import { LeaseKeeper, type LeaseKeeperParts } from "./lease-keeper.ts";
 import { Presence, type PresenceParts } from "./presence.ts";
@@ -20,12 +20,12 @@ export class Leader {
     this.checks = new LeaderChecks(term, { ...parts, presence, leases: this.leases });
   }
 
-  /** Handles `health.heartbeats`. @returns the agents whose results the leader lacks. */
-  heard(request: PeerRequest<"health.heartbeats">): string[] {
+  /** Handles `health.heartbeats`. */
+  heard(request: PeerRequest<"health.heartbeats">): PeerReply<"health.heartbeats"> {
     this.#presence.heard(request.agents);
     const wanted = this.checks.receiveReports(request);
     this.leases.renewAgents(request.agents);
-    return wanted;
+    return request.asksForWait && this.leases.isWaiting ? { wanted, isWaiting: true } : wanted;
   }
 
   /** Handles `lease.renew`; see {@link LeaseKeeper.renew}. */

@@ -93,6 +93,8 @@ export class LeaseKeeper {
   readonly #ending = new Set<LeaseId>();
   #timer: Timer | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
+  /** The latest time to which the end of a TTL was postponed. */
+  #graceEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(term: Term, parts: LeaseKeeperParts) {
     this.#term = term;
@@ -101,6 +103,11 @@ export class LeaseKeeper {
     const writer = { term, gateway: parts.gateway };
     this.#renewals = new BatchedWrites(writer, LIMITS.leasesPerWriteMax, (leases) => ({ type: "leaseRenew", leases }));
     void this.#start();
+  }
+
+  /** True while a TTL that has run out may be waiting for the fleet. */
+  get isWaiting(): boolean {
+    return this.#clock.nowMs() <= this.#graceEndMs;
   }
 
   /** Renews leases on the leader, for the call `lease.renew`. A majority must already have confirmed that this node still leads. */
@@ -141,7 +148,9 @@ export class LeaseKeeper {
     if (this.#renewableLeaseOf(agent) === undefined) return 0;
     const nowMs = this.#clock.nowMs();
     const awaitedMs = this.#returning.awaitedUntilMs(agent, ttlMs, nowMs - overdueMs) - nowMs;
-    return Math.max(0, Math.ceil(Math.min(leftMs, awaitedMs)));
+    const graceMs = Math.max(0, Math.ceil(Math.min(leftMs, awaitedMs)));
+    if (graceMs > 0) this.#graceEndMs = Math.max(this.#graceEndMs, nowMs + graceMs);
+    return graceMs;
   }
 
   /** Handles `lease.left`: returns the time that each lease has left. @param only - their ids, or null for all leases. */

@@ -449,6 +449,7 @@ function clientCorrections(
     zone: () => agent.zone,
     machineCount: () => (heartbeat.machineCount ?? 0) + heartbeat.memberIds.length,
     ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
+    isLeaderWaiting: () => heartbeat.isLeaderWaiting,
     service: (name) => cache.newestService(name),
     clock,
     rng,

@@ -238,7 +238,8 @@ export const PEER_CALLS = Object.freeze({
   },
   /**
    * Names the agents that have sent a heartbeat to the caller since its last call, and carries the check results of agents. The leader
-   * renews the leases, and replies with those of the agents from which it has no results.
+   * renews the leases, and replies with those of the agents from which it has no results. While it waits for machines that are
+   * reconnecting, it also says that. A member of 0.6.0 expects only the list, and does not send `asksForWait`.
    */
   "health.heartbeats": {
     from: "member",
@@ -246,8 +247,9 @@ export const PEER_CALLS = Object.freeze({
     request: z.object({
       agents: z.array(z.string()),
       reports: z.array(z.object({ agent: z.string(), votes: z.array(ObserverReportSchema), isAll: z.boolean() })),
+      asksForWait: z.literal(true).optional(),
     }),
-    reply: reply<readonly string[]>(),
+    reply: reply<readonly string[] | { readonly wanted: readonly string[]; readonly isWaiting: true }>(),
     timeoutMs: 1_000,
   },
   /** Sends reports for `ttl` checks. Replies with the log id of a state that includes the reports. */

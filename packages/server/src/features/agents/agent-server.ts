@@ -141,6 +141,11 @@ export class AgentServer {
     return { checksVersion: agents.checksOf(id).version, instancesVersion: agents.versionOf(id), wantsVotes };
   }
 
+  /** True while the leader waits for machines that are reconnecting. Only a member that gets heartbeats of agents learns that. */
+  get isLeaderWaiting(): boolean {
+    return this.#heard.isLeaderWaiting;
+  }
+
   /** False if this member has been unable to pass heartbeats to the leader for so long that an agent must find another server. */
   canRenew({ leaseMs }: AgentCredentials): boolean {
     return this.#heard.failingMs <= Math.min(HEARTBEAT_SILENT_MS_MAX, leaseMs / HEARTBEATS_PER_LEASE);

@@ -10,11 +10,16 @@ const VOTE: ObserverReport = { key: "web/1 1", definedIndex: 1, status: 1, outpu
 
 function server() {
   const clock = new ManualClock();
-  const leader = { calls: [] as PeerRequest<"health.heartbeats">[], lacks: [] as string[], isDown: false };
+  const leader = {
+    calls: [] as PeerRequest<"health.heartbeats">[],
+    lacks: [] as string[],
+    isDown: false,
+    isWaiting: false,
+  };
   const atLeader = async (_name: string, request: PeerRequest<"health.heartbeats">) => {
     if (leader.isDown) throw new DisterError("DISTER_ERR_NO_LEADER");
     leader.calls.push(request);
-    return leader.lacks;
+    return leader.isWaiting ? { wanted: leader.lacks, isWaiting: true } : leader.lacks;
   };
   const heard = new HeardAgents({ peers: { atLeader } as Pick<Peers, "atLeader">, clock, logger: NO_LOGGER });
   return { heard, leader, tick: () => clock.pass(100, 100) };
@@ -27,7 +32,19 @@ it("the heartbeats and the results of a thousand agents reach the leader in one 
   const reported = Promise.all(agents.map((agent) => heard.report(agent, [VOTE], true)));
   await tick();
   await reported;
-  expect(leader.calls).toEqual([{ agents, reports: agents.map((agent) => ({ agent, votes: [VOTE], isAll: true })) }]);
+  expect(leader.calls).toEqual([
+    { agents, reports: agents.map((agent) => ({ agent, votes: [VOTE], isAll: true })), asksForWait: true },
+  ]);
+});
+
+it("a member knows that the leader waits for machines only while the leader says so", async () => {
+  const { heard, leader, tick } = server();
+  Object.assign(leader, { isWaiting: true, lacks: ["a"] });
+  heard.add("a");
+  await tick();
+  expect([heard.isLeaderWaiting, heard.takeWanted("a")]).toEqual([true, true]);
+  for (let count = 0; count < 30; count++) await tick();
+  expect(heard.isLeaderWaiting).toBe(false);
 });
 
 it("large reports are spread over several calls, and an agent cannot queue a second one", async () => {

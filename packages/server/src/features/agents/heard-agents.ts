@@ -1,5 +1,6 @@
 import { type Clock, DisterError, type Logger, type Timer } from "@dister/types";
 import { untilTick } from "@dister/types/internal/timers";
+import { AGENT_SILENT_MS } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 
@@ -38,6 +39,8 @@ export class HeardAgents {
   #timer: Timer | undefined;
   /** The start of the first call that has not succeeded; undefined if the last call has. */
   #unreportedSinceMs: number | undefined;
+  /** When the leader has last said that it waits for machines. */
+  #waitedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(parts: HeardAgentsParts) {
@@ -47,6 +50,11 @@ export class HeardAgents {
   /** For how long calls to the leader have been failing, in milliseconds. It is 0 until one has failed. */
   get failingMs(): number {
     return this.#unreportedSinceMs === undefined ? 0 : this.#parts.clock.nowMs() - this.#unreportedSinceMs;
+  }
+
+  /** True if the leader has just said that it waits for machines that are reconnecting. */
+  get isLeaderWaiting(): boolean {
+    return this.#parts.clock.nowMs() - this.#waitedMs < AGENT_SILENT_MS;
   }
 
   add(agent: string): void {
@@ -91,7 +99,10 @@ export class HeardAgents {
     this.#agents.clear();
     try {
       const reports = taken.map(({ agent, votes, isAll }) => ({ agent, votes, isAll }));
-      for (const agent of await peers.atLeader("health.heartbeats", { agents, reports })) this.#wanted.add(agent);
+      const reply = await peers.atLeader("health.heartbeats", { agents, reports, asksForWait: true });
+      const { wanted, isWaiting } = "wanted" in reply ? reply : { wanted: reply, isWaiting: false };
+      if (isWaiting) this.#waitedMs = clock.nowMs();
+      for (const agent of wanted) this.#wanted.add(agent);
       for (const { agent, isAll, resolve } of taken) {
         if (isAll) this.#wanted.delete(agent);
         resolve();

@@ -22,7 +22,11 @@ function server() {
   const clients = new ClientNodes({
     state,
     clock,
-    agents: { heartbeat: async () => ({ checksVersion: null, wantsVotes: false }), canRenew: () => true },
+    agents: {
+      heartbeat: async () => ({ checksVersion: null, wantsVotes: false }),
+      canRenew: () => true,
+      isLeaderWaiting: false,
+    },
     member: { services: { raft } },
     accounts,
   });

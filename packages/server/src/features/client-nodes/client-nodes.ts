@@ -32,6 +32,7 @@ interface ClientNodesParts {
   readonly agents: {
     heartbeat(agent: AgentCredentials, from: Caller, waits: boolean): Promise<AgentAnswer>;
     canRenew(agent: AgentCredentials): boolean;
+    readonly isLeaderWaiting: boolean;
   };
   readonly accounts: Pick<Accounts, "setClientNodeCount">;
   readonly clock: Clock;
@@ -92,6 +93,7 @@ export class ClientNodes {
       leader: this.#leader(),
       agent: answer,
       machineCount: state.machineCount(),
+      isLeaderWaiting: agents.isLeaderWaiting || undefined,
       logId: state.appliedLogId(),
       rulesLogId,
       hasTokens: tokens.size > 0,

@@ -30,6 +30,7 @@ class Node {
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
+  isLeaderWaiting = false;
   /** The age of the state while it is fresh. */
   ageMs = 0;
   readonly logged: unknown[] = [];
@@ -49,6 +50,7 @@ class Node {
       zone: () => "here",
       machineCount: () => machineCount,
       ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),
+      isLeaderWaiting: () => this.isLeaderWaiting,
       service: () => this.service,
       clock,
       rng: new SeededRng(seed),
@@ -145,18 +147,29 @@ describe("when a node with a closed port is up to date again", () => {
     expect(node.ask()).toEqual([2]);
   });
 
-  test("the instance stays out for as long as the leader may wait for a large fleet", async () => {
-    const node = await upToDate(100);
-    change(node, 2, { agent: hexIdOf(new Uint8Array(8).fill(1)) });
-    // The lease of 15 seconds, and 115 seconds for 100 machines.
-    await node.pass(129_000);
-    expect(node.ask()).toEqual([1]);
-    await node.pass(1_000);
-    expect(node.ask()).toEqual([1, 2]);
-  });
+  test.each([
+    { machineCount: 250, waitS: 0, outS: 75 },
+    { machineCount: 250, waitS: 40, outS: 75 },
+    { machineCount: 250, waitS: 200, outS: 205 },
+    // The lease of 15 seconds, and 115 seconds for 100 machines. A longer wait is not for this outage.
+    { machineCount: 100, waitS: 200, outS: 130 },
+  ])(
+    "if the leader of $machineCount machines waits for $waitS s, an instance with an agent stays out for $outS s",
+    async ({ machineCount, waitS, outS }) => {
+      const node = await upToDate(machineCount);
+      change(node, 2, { agent: hexIdOf(new Uint8Array(8).fill(1)) });
+      let second = 0;
+      for (; node.ask().length === 1; second++) {
+        node.isLeaderWaiting = second < waitS;
+        await node.pass(1_000);
+      }
+      expect(second).toBe(outS);
+    },
+  );
 
-  test("an instance without an agent returns after 75 seconds, however large the fleet", async () => {
+  test("an instance without an agent returns after 75 seconds, although the leader waits for a large fleet", async () => {
     const node = await upToDate(100);
+    node.isLeaderWaiting = true;
     await node.pass(74_000);
     expect(node.ask()).toEqual([1]);
     await node.pass(1_500);

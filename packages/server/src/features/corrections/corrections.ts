@@ -13,6 +13,8 @@ const STALE_MS = 10_000;
 const OUTAGE_TICK_MS = 500;
 /** A service that was asked for is watched in an outage that begins within this many milliseconds, and at most twice as many. */
 const ASKED_MS = 600_000;
+/** How long the end of a lease can take to reach a node after the leader has stopped waiting, in milliseconds. */
+const JUDGMENT_MS = 5_000;
 const REPORTED_MAX = 20;
 /** The shortest time between two log lines about the corrections, in milliseconds. */
 const LOG_MS = 10_000;
@@ -21,6 +23,8 @@ const NO_CORRECTIONS: CorrectionsReport = { count: 0, instances: [] };
 interface CorrectionsParts extends OutageParts {
   /** Milliseconds since this node's state was last known to be current; infinity if it never was. */
   readonly ageMs: () => number;
+  /** Whether the leader says that it waits for machines that are reconnecting. */
+  readonly isLeaderWaiting: () => boolean;
   /** Returns the newest copy that this node has of a service. */
   readonly service: (name: string) => Service | undefined;
   readonly logger: Logger;
@@ -45,6 +49,8 @@ export class Corrections {
   #askedBefore = new Map<string, boolean>();
   #askedSinceMs: number;
   #outage: Outage | undefined;
+  /** When the leader was last known to wait for machines. */
+  #leaderWaitedMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   /** The `modifyIndex` of the last corrected service. It is negative, so that it never equals that of a stored service. */
   #lastIndex = 0;
@@ -97,15 +103,18 @@ export class Corrections {
   #currentOutage(): Outage | undefined {
     if (this.#outage === undefined) return undefined;
     this.#noteFreshness(this.#outage);
-    if (this.#hasLeaderWaited(this.#outage, overdueMsMax(this.#parts.machineCount()))) this.#endOutage();
+    this.#followLeader(this.#outage);
     return this.#outage;
   }
 
-  /** After a minute, a leader waits only for the agents of a large fleet. The outage then ends when it has nothing left to correct. */
-  #narrowOutage(): void {
-    if (this.#outage === undefined || !this.#hasLeaderWaited(this.#outage, AFTER_RETURN_MS_MAX)) return;
-    this.#outage.keepOnlyForAgents();
-    if (this.#logged.report.count === 0 && this.report() === undefined) this.#endOutage();
+  /** After a minute, the corrections go on only while the leader says that it waits, which it does only for machines with an agent. */
+  #followLeader(outage: Outage): void {
+    const { clock, machineCount, isLeaderWaiting } = this.#parts;
+    if (isLeaderWaiting()) this.#leaderWaitedMs = clock.nowMs();
+    const hasJudged = clock.nowMs() - this.#staleMs >= this.#leaderWaitedMs + JUDGMENT_MS;
+    const isMinuteOver = this.#hasLeaderWaited(outage, AFTER_RETURN_MS_MAX);
+    if (isMinuteOver) outage.keepOnlyForAgents();
+    if ((isMinuteOver && hasJudged) || this.#hasLeaderWaited(outage, overdueMsMax(machineCount()))) this.#endOutage();
   }
 
   #endOutage(): void {
@@ -136,7 +145,6 @@ export class Corrections {
   #tick(): void {
     if (this.#isStopped) return;
     const staleMs = this.#staleMs;
-    this.#narrowOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
     if (this.#outage === undefined) {
       this.#forgetOldNames();

@@ -241,7 +241,10 @@ function memberCorrections(
     // A member has a machine only if its agent runs.
     machineCount: () => state.machineCount() + (member.current?.raft.membership.members.length ?? 0),
     ageMs: () => member.freshness.ageMs,
-    isLeaderWaiting: () => agents.server.isLeaderWaiting,
+    isLeaderWaiting: () => {
+      agents.server.askLeader();
+      return agents.server.isLeaderWaiting;
+    },
     service: (name) => (member.isRemoved ? undefined : state.service(name)),
     clock,
     rng,

@@ -141,9 +141,14 @@ export class AgentServer {
     return { checksVersion: agents.checksOf(id).version, instancesVersion: agents.versionOf(id), wantsVotes };
   }
 
-  /** True while the leader waits for machines that are reconnecting. Only a member that gets heartbeats of agents learns that. */
+  /** True while the leader waits for machines that are reconnecting. A member that gets no heartbeats of agents must ask. */
   get isLeaderWaiting(): boolean {
     return this.#heard.isLeaderWaiting;
+  }
+
+  /** Brings `isLeaderWaiting` up to date in a moment. */
+  askLeader(): void {
+    this.#heard.askLeader();
   }
 
   /** False if this member has been unable to pass heartbeats to the leader for so long that an agent must find another server. */

@@ -37,13 +37,18 @@ it("the heartbeats and the results of a thousand agents reach the leader in one 
   ]);
 });
 
-it("a member knows that the leader waits for machines only while the leader says so", async () => {
+it("a member without agents can ask whether the leader waits, and keeps the answer while its calls fail", async () => {
   const { heard, leader, tick } = server();
   Object.assign(leader, { isWaiting: true, lacks: ["a"] });
-  heard.add("a");
+  heard.askLeader();
   await tick();
   expect([heard.isLeaderWaiting, heard.takeWanted("a")]).toEqual([true, true]);
-  for (let count = 0; count < 30; count++) await tick();
+  Object.assign(leader, { isWaiting: false, isDown: true });
+  heard.askLeader();
+  for (let count = 0; count < 100; count++) await tick();
+  expect(heard.isLeaderWaiting).toBe(true);
+  leader.isDown = false;
+  await tick();
   expect(heard.isLeaderWaiting).toBe(false);
 });
 

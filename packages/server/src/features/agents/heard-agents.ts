@@ -1,6 +1,5 @@
 import { type Clock, DisterError, type Logger, type Timer } from "@dister/types";
 import { untilTick } from "@dister/types/internal/timers";
-import { AGENT_SILENT_MS } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 
@@ -39,8 +38,7 @@ export class HeardAgents {
   #timer: Timer | undefined;
   /** The start of the first call that has not succeeded; undefined if the last call has. */
   #unreportedSinceMs: number | undefined;
-  /** When the leader has last said that it waits for machines. */
-  #waitedMs = Number.NEGATIVE_INFINITY;
+  #isLeaderWaiting = false;
   #isStopped = false;
 
   constructor(parts: HeardAgentsParts) {
@@ -52,9 +50,14 @@ export class HeardAgents {
     return this.#unreportedSinceMs === undefined ? 0 : this.#parts.clock.nowMs() - this.#unreportedSinceMs;
   }
 
-  /** True if the leader has just said that it waits for machines that are reconnecting. */
+  /** True if the last reply of a leader has said that it waits for machines that are reconnecting. */
   get isLeaderWaiting(): boolean {
-    return this.#parts.clock.nowMs() - this.#waitedMs < AGENT_SILENT_MS;
+    return this.#isLeaderWaiting;
+  }
+
+  /** Plans a call, even if there is no heartbeat to pass on. */
+  askLeader(): void {
+    this.#plan();
   }
 
   add(agent: string): void {
@@ -101,7 +104,7 @@ export class HeardAgents {
       const reports = taken.map(({ agent, votes, isAll }) => ({ agent, votes, isAll }));
       const reply = await peers.atLeader("health.heartbeats", { agents, reports, asksForWait: true });
       const { wanted, isWaiting } = "wanted" in reply ? reply : { wanted: reply, isWaiting: false };
-      if (isWaiting) this.#waitedMs = clock.nowMs();
+      this.#isLeaderWaiting = isWaiting;
       for (const agent of wanted) this.#wanted.add(agent);
       for (const { agent, isAll, resolve } of taken) {
         if (isAll) this.#wanted.delete(agent);

@@ -176,8 +176,9 @@ describe("when a node with a closed port is up to date again", () => {
     expect(node.ask()).toEqual([1, 2]);
   });
 
-  test("a node in a large fleet stops its connections after 75 seconds if the leader has judged by then", async () => {
+  test("a node in a large fleet stops its connections after 75 seconds if it has nothing left to correct", async () => {
     const node = await upToDate(100);
+    node.isLeaderWaiting = true;
     change(node, 2, { health: "silent", sinceMs: 7 });
     await node.pass(75_500);
     node.connections.length = 0;

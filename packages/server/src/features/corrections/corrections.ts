@@ -103,18 +103,19 @@ export class Corrections {
   #currentOutage(): Outage | undefined {
     if (this.#outage === undefined) return undefined;
     this.#noteFreshness(this.#outage);
-    this.#followLeader(this.#outage);
+    if (this.#hasLeaderWaited(this.#outage, overdueMsMax(this.#parts.machineCount()))) this.#endOutage();
     return this.#outage;
   }
 
-  /** After a minute, the corrections go on only while the leader says that it waits, which it does only for machines with an agent. */
-  #followLeader(outage: Outage): void {
-    const { clock, machineCount, isLeaderWaiting } = this.#parts;
+  /** After a minute, the outage goes on only while the leader says that it waits, and an instance with an agent is corrected. */
+  #narrowOutage(): void {
+    if (this.#outage?.upToDateSinceMs === undefined) return;
+    const { clock, isLeaderWaiting } = this.#parts;
     if (isLeaderWaiting()) this.#leaderWaitedMs = clock.nowMs();
+    if (!this.#hasLeaderWaited(this.#outage, AFTER_RETURN_MS_MAX)) return;
+    this.#outage.keepOnlyForAgents();
     const hasJudged = clock.nowMs() - this.#staleMs >= this.#leaderWaitedMs + JUDGMENT_MS;
-    const isMinuteOver = this.#hasLeaderWaited(outage, AFTER_RETURN_MS_MAX);
-    if (isMinuteOver) outage.keepOnlyForAgents();
-    if ((isMinuteOver && hasJudged) || this.#hasLeaderWaited(outage, overdueMsMax(machineCount()))) this.#endOutage();
+    if (hasJudged || (this.#logged.report.count === 0 && this.report() === undefined)) this.#endOutage();
   }
 
   #endOutage(): void {
@@ -145,6 +146,7 @@ export class Corrections {
   #tick(): void {
     if (this.#isStopped) return;
     const staleMs = this.#staleMs;
+    this.#narrowOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
     if (this.#outage === undefined) {
       this.#forgetOldNames();

@@ -1,7 +1,5 @@
 import { DisterError, isDisterError } from "@dister/types";
 
-const UTF8 = new TextDecoder("utf-8", { fatal: true });
-
 /**
  * Returns the text of a file that a user has written. Every such file is read here, except where its bytes are the value of a key.
  * The text has no byte order mark, and its lines end with a line feed.
@@ -14,7 +12,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
   // UTF-16 without a byte order mark can be valid UTF-8, but has zero bytes.
   if (bytes.includes(0)) throw refusal();
   try {
-    return UTF8.decode(bytes).replaceAll(/\r\n?/g, "\n");
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes).replaceAll(/\r\n?/g, "\n");
   } catch {
     throw refusal();
   }

@@ -159,7 +159,7 @@ describe("when a node with a closed port is up to date again", () => {
       const node = await upToDate(machineCount);
       change(node, 2, { agent: hexIdOf(new Uint8Array(8).fill(1)) });
       let second = 0;
-      for (; node.ask().length === 1; second++) {
+      for (; second <= outS && node.ask().length === 1; second++) {
         node.isLeaderWaiting = second < waitS;
         await node.pass(1_000);
       }

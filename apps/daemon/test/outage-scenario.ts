@@ -9,7 +9,8 @@ import { createNode } from "@dister/daemon";
 import { until } from "@dister/testing/internal";
 
 const HOSTS = ["192.0.2.1", "192.0.2.2"];
-const PORT = 8080;
+/** The port of MySQL, which must see no connection. */
+const PORT = 3306;
 let acceptedCount = 0;
 
 async function listen(host: string): Promise<Server> {

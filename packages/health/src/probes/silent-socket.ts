@@ -9,22 +9,34 @@ import net, { type Socket } from "node:net";
 const IPPROTO_TCP = 6;
 const TCP_QUICKACK = 12;
 const OFF = Buffer.alloc(4);
+/** The time for which the last packet is certainly held back, in milliseconds. */
+const HELD_MS = 150;
 
 type DelayAck = (fd: number) => void;
 
 /** Undefined until the first use, and null if this process cannot set the option. */
-let delayAck: DelayAck | null | undefined;
+let loaded: DelayAck | null | undefined;
 
 /**
  * Returns an unconnected socket for an IP address. Call `resetAndDestroy` as soon as it has connected. On other systems than Linux,
  * and in a process that cannot use `node:ffi`, the socket is an ordinary one.
  */
 export function silentSocket(address: string): Socket {
-  if (delayAck === undefined) delayAck = loadDelayAck();
+  const delayAck = loadedDelayAck();
   if (delayAck === null) return new net.Socket();
   const handle = new net.BoundSocket({ host: net.isIPv6(address) ? "::" : "0.0.0.0" });
   delayAck(handle.fd());
   return new net.Socket({ handle });
+}
+
+/** Whether a program can have seen the connection of a {@link silentSocket} that was reset this many milliseconds after its start. */
+export function canBeSeen(elapsedMs: number): boolean {
+  return elapsedMs >= HELD_MS || loadedDelayAck() === null;
+}
+
+function loadedDelayAck(): DelayAck | null {
+  if (loaded === undefined) loaded = loadDelayAck();
+  return loaded;
 }
 
 function loadDelayAck(): DelayAck | null {

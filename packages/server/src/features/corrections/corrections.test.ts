@@ -4,7 +4,8 @@ import type { ProbeResult } from "@dister/health";
 import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { NO_LOGGER, type Service, type ServiceInstance } from "@dister/types";
-import { type Check, DEFAULT_PORTS, hexIdOf } from "@dister/types/internal";
+import { type Check, hexIdOf } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { ObserverReport } from "../../peers/member-messages.ts";
@@ -25,8 +26,10 @@ function serviceAt(ports: readonly number[], more: (port: number) => object = ()
 /** A node that has lost its leader at the time at which it is created. */
 class Node {
   readonly connections: { host: string; port: number; atMs: number }[] = [];
-  /** By port or by host; all others are open. */
-  readonly results = new Map<number | string, ProbeResult>();
+  /** By port; all others are open. */
+  readonly results = new Map<number, ProbeResult>();
+  /** How long a connection takes, as when the process gets no CPU. */
+  connectMs = 0;
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
@@ -43,7 +46,8 @@ class Node {
     this.service = service;
     const connect = async ({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> => {
       this.connections.push({ host: host!, port: port!, atMs: clock.nowMs() - startMs });
-      return this.results.get(host!) ?? this.results.get(port!) ?? OPEN;
+      if (this.connectMs > 0) await sleep(clock, this.connectMs);
+      return this.results.get(port!) ?? OPEN;
     };
     this.corrections = new Corrections({
       checker: { connect, vote: () => this.vote, keys: () => (this.vote ? [this.vote.key] : []).values() },
@@ -63,9 +67,10 @@ class Node {
     return instances.filter(isHealthy).map(({ port }) => port);
   }
 
-  async pass(ms: number): Promise<void> {
-    for (let passedMs = 0; passedMs < ms; passedMs += 500) {
-      this.clock.advance(500);
+  /** @param stepMs - the longest time that a connection seems to take. */
+  async pass(ms: number, stepMs = 500): Promise<void> {
+    for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
+      this.clock.advance(stepMs);
       // Delivers the results of the connections.
       await Promise.resolve();
     }
@@ -247,20 +252,6 @@ test("in an outage, a node reads the instances of a service only while some port
   expect(isRead).toEqual([false, true, false]);
 });
 
-test.each([0, 1])("a MySQL instance that joins %i others is surveyed within seconds", async (count) => {
-  const service = serviceAt([3306]);
-  const node = new Node({ ...service, instances: service.instances.slice(0, count) });
-  node.isFresh = true;
-  node.ask();
-  await node.pass(20_000);
-  Object.assign(
-    node.service,
-    serviceAt([3306], () => ({ host: "192.0.2.2" })),
-  );
-  await node.pass(20_000);
-  expect(node.connections.at(-1)).toMatchObject({ host: "192.0.2.2", port: DEFAULT_PORTS.raft });
-});
-
 test("a port that accepts connections again returns, and an unchanged service stays the same object", async () => {
   const node = new Node(serviceAt([1, 2]));
   node.results.set(2, REFUSED);
@@ -310,102 +301,58 @@ test("the result of an own check counts only for the stored definition, and only
   expect(node.ask()).toEqual([1]);
 });
 
-test("MySQL gets no connections, even at the port of a node", async () => {
-  const checks = (port: number) => (port > 3306 ? { checks: [{ type: "mysql", user: "u" }] } : {});
-  for (const [ports, connected] of [
-    [[80, 3306, 3307], new Set([80, DEFAULT_PORTS.raft])],
-    [[80, DEFAULT_PORTS.raft], new Set([80])],
-  ] as const) {
-    const node = new Node(serviceAt(ports, checks));
+describe.each([
+  { name: "MySQL at its usual port", port: 3306, checks: [] },
+  { name: "a port with a mysql check", port: 3307, checks: [{ type: "mysql", user: "u" }] },
+])("$name", ({ port, checks }) => {
+  const HOUR_MS = 3_600_000;
+
+  function inOutage(connectMs: number): Node {
+    const node = new Node(serviceAt([80, port], (one) => (one === port ? { checks } : {})));
+    node.connectMs = connectMs;
     node.ask();
-    await node.pass(16_000);
-    expect(new Set(node.connections.map(({ port }) => port))).toEqual(connected);
-  }
-});
-
-describe("with MySQL on two machines", () => {
-  const [NEAR, FAR] = ["192.0.2.1", "192.0.2.2"];
-  const MINUTE_MS = 60_000;
-
-  /** Returns a node that is up to date, and whose second machine answers in this way. */
-  async function upToDate(far: ProbeResult): Promise<Node> {
-    const more = (port: number) => (port === 3307 ? { host: FAR, checks: [{ type: "mysql", user: "u" }] } : {});
-    const node = new Node(serviceAt([3306, 3307], more));
-    node.isFresh = true;
-    node.results.set(NEAR, REFUSED).set(FAR, far);
-    await use(node, MINUTE_MS);
     return node;
   }
 
-  async function use(node: Node, ms: number): Promise<void> {
-    for (let passedMs = 0; passedMs < ms; passedMs += MINUTE_MS) {
-      node.ask();
-      await node.pass(MINUTE_MS);
-    }
-  }
+  const countOf = (node: Node, of: number): number => node.connections.filter((one) => one.port === of).length;
 
-  async function inOutage(node: Node, far: ProbeResult): Promise<(number | undefined)[]> {
-    node.isFresh = false;
-    node.results.set(FAR, far);
-    await node.pass(16_000);
-    return node.ask();
-  }
-
-  test.each([
-    ["accepted", OPEN],
-    ["refused", REFUSED],
-  ])("a machine that has %s a connection leaves for as long as it is silent", async (_how, answer) => {
-    const node = await upToDate(answer);
-    expect(await inOutage(node, SILENT)).toEqual([3306]);
-    await use(node, 30 * MINUTE_MS);
-    expect(await inOutage(node, { ...SILENT, failure: "unreachable" })).toEqual([3306]);
-    expect(await inOutage(node, answer)).toEqual([3306, 3307]);
+  test.runIf(process.platform === "linux").each([
+    ["its program dies", REFUSED],
+    ["its machine is lost", SILENT],
+  ])("leaves within a period if %s late in an outage, and returns", async (_how, result) => {
+    const node = inOutage(0);
+    await node.pass(HOUR_MS / 4, 100);
+    node.results.set(port, result);
+    await node.pass(5_500, 100);
+    expect(node.ask()).toEqual([80]);
+    node.results.clear();
+    await node.pass(5_500, 100);
+    expect(node.ask()).toEqual([80, port]);
   });
 
-  test("an instance stays if only the node on its machine stops", async () => {
-    expect(await inOutage(await upToDate(OPEN), REFUSED)).toEqual([3306, 3307]);
+  test("gets only a few connections that it can see, and other programs get all", async () => {
+    const node = inOutage(200);
+    await node.pass(HOUR_MS);
+    expect(countOf(node, port)).toBe(10);
+    expect(countOf(node, 80)).toBeGreaterThan(600);
   });
 
-  test("an instance stays if a firewall has always hidden the other port, until that port has answered", async () => {
-    const node = await upToDate(SILENT);
-    expect(await inOutage(node, SILENT)).toEqual([3306, 3307]);
-    await inOutage(node, REFUSED);
-    expect(await inOutage(node, SILENT)).toEqual([3306]);
+  test("gets all connections while it is down, however long they take", async () => {
+    const node = inOutage(1_200);
+    node.results.set(port, SILENT);
+    await node.pass(HOUR_MS);
+    node.results.clear();
+    await node.pass(7_000);
+    expect(node.ask()).toEqual([80, port]);
   });
 
-  test("an instance stays if a firewall has hidden the other port since long before the outage", async () => {
-    const node = await upToDate(OPEN);
-    node.results.set(FAR, SILENT);
-    await use(node, 11 * MINUTE_MS);
-    expect(await inOutage(node, SILENT)).toEqual([3306, 3307]);
-  });
-
-  test("a machine leaves although the last connection before the outage was already too late", async () => {
-    const node = await upToDate(OPEN);
-    node.results.set(FAR, SILENT);
-    await use(node, 9 * MINUTE_MS);
-    await node.pass(25_000);
-    expect(node.connections.filter(({ host }) => host === FAR)).toHaveLength(2);
-    expect(await inOutage(node, SILENT)).toEqual([3306]);
-  });
-
-  test("both instances stay if the node is cut off from both", async () => {
-    const node = await upToDate(OPEN);
-    node.results.set(NEAR, SILENT);
-    expect(await inOutage(node, SILENT)).toEqual([3306, 3307]);
-  });
-
-  test("a node that is up to date connects every ten minutes, until nobody asks or it stops", async () => {
-    const [unused, stopped] = [await upToDate(OPEN), await upToDate(OPEN)];
-    await use(unused, 34 * MINUTE_MS);
-    expect(unused.connections.filter(({ host }) => host === FAR)).toHaveLength(4);
-    await unused.pass(21 * MINUTE_MS);
-    stopped.corrections.stop();
-    for (const node of [unused, stopped]) {
-      node.connections.length = 0;
-      await node.pass(21 * MINUTE_MS);
-      expect(node.connections).toEqual([]);
-    }
+  test("is spared also if another instance has its address", async () => {
+    const instances = [[], checks].map((own, at) => ({ id: `i${at}`, host: "192.0.2.1", port, checks: own }));
+    const node = new Node(serviceOf({ name: "web", instances }, { health: "passing" }));
+    node.connectMs = 200;
+    node.ask();
+    await node.pass(HOUR_MS);
+    expect(countOf(node, port)).toBe(10);
   });
 });
 

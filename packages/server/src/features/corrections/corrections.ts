@@ -4,8 +4,6 @@ import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { AFTER_RETURN_MS_MAX, overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
-import { watchedAddress } from "./watched-address.ts";
-import { needsWitness, Witnesses } from "./witnesses.ts";
 
 /** The age of the state from which a node corrects its answers, in milliseconds. An election takes far less. */
 const STALE_MS = 10_000;
@@ -33,20 +31,16 @@ interface CorrectionsParts extends OutageParts {
 /**
  * Corrects the answers of DNS and of balancing in an outage, by what the node can see itself.
  *
- * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it notes the names, and surveys the witnesses), in an *outage*
- * (`#outage` is set), or *stopped*. An outage begins when the state is stale. It lasts until the node is up to date again, and a new leader
+ * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it notes the names), in an *outage* (`#outage` is set), or
+ * *stopped*. An outage begins when the state is stale. It lasts until the node is up to date again, and a new leader
  * has had the time to find the dead instances. No correction outlasts an outage.
  */
 export class Corrections {
   readonly #parts: CorrectionsParts;
   readonly #startMs: number;
-  readonly #witnesses: Witnesses;
-  /**
-   * The names that were asked for since `#askedSinceMs`, and in the period before. Each says whether its service can need
-   * witnesses. That is decided once in a period, because it reads all instances.
-   */
-  #asked = new Map<string, boolean>();
-  #askedBefore = new Map<string, boolean>();
+  /** The names that were asked for since `#askedSinceMs`, and in the period before. */
+  #asked = new Set<string>();
+  #askedBefore = new Set<string>();
   #askedSinceMs: number;
   #outage: Outage | undefined;
   /** When the leader was last known to wait for machines. */
@@ -59,14 +53,13 @@ export class Corrections {
 
   constructor(parts: CorrectionsParts) {
     this.#parts = parts;
-    this.#witnesses = new Witnesses({ ...parts, connect: (address) => parts.checker.connect(address) });
     this.#startMs = parts.clock.nowMs();
     this.#askedSinceMs = this.#startMs;
   }
 
   /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
   corrected(stored: Service): Service {
-    if (!this.#asked.has(stored.name)) this.#asked.set(stored.name, canNeedWitnesses(stored));
+    this.#asked.add(stored.name);
     if (this.#timer === undefined) this.#tick();
     return this.#currentOutage()?.corrected(stored).service ?? stored;
   }
@@ -88,7 +81,6 @@ export class Corrections {
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
-    this.#witnesses.endSurvey();
     this.#outage?.end();
     this.#outage = undefined;
   }
@@ -148,24 +140,15 @@ export class Corrections {
     const staleMs = this.#staleMs;
     this.#narrowOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
-    if (this.#outage === undefined) {
-      this.#forgetOldNames();
-      this.#surveyWitnesses();
-    } else this.#logChanges();
+    if (this.#outage === undefined) this.#forgetOldNames();
+    else this.#logChanges();
     const delayMs = this.#outage === undefined ? Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs) : OUTAGE_TICK_MS;
     const isIdle = this.#asked.size + this.#askedBefore.size === 0;
     this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
   }
 
-  #surveyWitnesses(): void {
-    const services = [...this.#allAsked].flatMap(([name, canNeed]) => (canNeed && this.#parts.service(name)) || []);
-    const instances = services.flatMap((service) => service.instances.filter(needsWitness));
-    this.#witnesses.survey(instances.flatMap(watchedAddress));
-  }
-
   #beginOutage(): void {
-    this.#witnesses.endSurvey();
-    this.#outage = new Outage(this.#parts, this.#witnesses, () => --this.#lastIndex);
+    this.#outage = new Outage(this.#parts, () => --this.#lastIndex);
     this.#beginCorrecting(this.#outage);
   }
 
@@ -188,19 +171,11 @@ export class Corrections {
     const nowMs = this.#parts.clock.nowMs();
     if (nowMs - this.#askedSinceMs < ASKED_MS) return;
     this.#askedBefore = this.#asked;
-    this.#asked = new Map();
+    this.#asked = new Set();
     this.#askedSinceMs = nowMs;
   }
 
-  get #allAsked(): ReadonlyMap<string, boolean> {
-    return new Map([...this.#askedBefore, ...this.#asked]);
-  }
-
   #askedServices(): Service[] {
-    return [...this.#allAsked.keys()].sort().flatMap((name) => this.#parts.service(name) ?? []);
+    return [...this.#asked.union(this.#askedBefore)].sort().flatMap((name) => this.#parts.service(name) ?? []);
   }
-}
-
-function canNeedWitnesses({ instances }: Service): boolean {
-  return instances.length === 0 || instances.some(needsWitness);
 }

@@ -5,7 +5,6 @@ import type { Checker } from "../health/checker.ts";
 import { type Correction, correct, keptCorrections, type OwnResult, type PortState, type Seen } from "./correct.ts";
 import { PortWatch } from "./port-watch.ts";
 import { watchedAddress } from "./watched-address.ts";
-import { needsWitness, WITNESS_PORT, type Witnesses } from "./witnesses.ts";
 
 /** For how long the corrections of a service are used before they are computed again, in milliseconds. */
 const REUSE_MS = 250;
@@ -32,7 +31,6 @@ export class Outage {
   readonly #parts: OutageParts;
   readonly #nextIndex: () => number;
   readonly #ports: PortWatch;
-  readonly #witnesses: Witnesses;
   /** By the name of the service, and then by its stored `modifyIndex`. */
   readonly #known = new Map<string, Map<number, Corrected & { readonly atMs: number }>>();
   /** The instances of each service, as this node last saw them while its state was stale. */
@@ -41,11 +39,10 @@ export class Outage {
   #isOnlyForAgents = false;
 
   /** @param nextIndex - returns a `modifyIndex` that no service has had. */
-  constructor(parts: OutageParts, witnesses: Witnesses, nextIndex: () => number) {
+  constructor(parts: OutageParts, nextIndex: () => number) {
     this.#parts = parts;
-    this.#witnesses = witnesses;
     this.#nextIndex = nextIndex;
-    this.#ports = new PortWatch({ ...parts, connect: (address) => witnesses.connect(address) });
+    this.#ports = new PortWatch({ ...parts, connect: (address) => parts.checker.connect(address) });
   }
 
   /** Undefined while the state is stale. */
@@ -120,14 +117,9 @@ export class Outage {
     });
   }
 
-  #portState(instance: ServiceInstance): PortState | undefined {
-    const { host, port, local } = instance;
+  #portState({ host, port, local }: ServiceInstance): PortState | undefined {
     if (host === undefined || port === undefined || local !== undefined) return undefined;
-    if (needsWitness(instance)) {
-      return this.#witnesses.stateAfter(host, this.#ports.lastAnswer({ host, port: WITNESS_PORT }));
-    }
-    const answer = this.#ports.lastAnswer({ host, port });
-    return answer && (answer === "accepted" ? "open" : "closed");
+    return this.#ports.stateOf({ host, port });
   }
 
   /** The indexes of DNS and of balancing read a service again when its `modifyIndex` is new to them. */

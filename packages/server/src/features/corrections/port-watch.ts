@@ -1,7 +1,9 @@
 import type { ProbeResult } from "@dister/health";
+import { canBeSeen } from "@dister/health/internal";
 import type { Clock, Rng, Timer } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { PacedQueue } from "../health/paced-queue.ts";
+import type { PortState } from "./correct.ts";
 
 /** The shortest time between two connections of one node to one port, in milliseconds. */
 const PERIOD_MS_MIN = 5_000;
@@ -17,10 +19,9 @@ const PORTS_MAX = 10_000;
 export interface Address {
   readonly host: string;
   readonly port: number;
+  /** True for MySQL, which blocks a host after it has seen 100 connections without a login. */
+  readonly countsConnections?: boolean;
 }
-
-/** What a connection has found. A refusal comes from a machine that is there. */
-export type PortAnswer = "accepted" | "refused" | "silent";
 
 export interface PortWatchParts {
   readonly connect: (address: Address) => Promise<ProbeResult>;
@@ -30,8 +31,10 @@ export interface PortWatchParts {
 }
 
 interface Port {
-  readonly address: Address;
-  answer: PortAnswer | undefined;
+  address: Address;
+  state: PortState | undefined;
+  /** The connections that the program can have counted. Each doubles the pause that follows it. */
+  seenCount: number;
   timer: Timer;
 }
 
@@ -45,11 +48,8 @@ export class PortWatch {
   /** The ports whose last connection was refused, or got no answer. */
   readonly #failed = new Set<Port>();
   readonly #queue: PacedQueue;
-  readonly #repeatMsMin: number;
 
-  /** @param repeatMsMin - lengthens the time between two connections to a port, but does not delay the first. */
-  constructor(parts: PortWatchParts, repeatMsMin = 0) {
-    this.#repeatMsMin = repeatMsMin;
+  constructor(parts: PortWatchParts) {
     this.#parts = parts;
     this.#queue = new PacedQueue(parts.clock, CONNECTIONS_PER_SECOND, (key) => this.#connect(key));
   }
@@ -59,8 +59,8 @@ export class PortWatch {
   }
 
   /** Undefined before the first result, and for an address that checks may not use. */
-  lastAnswer({ host, port }: Address): PortAnswer | undefined {
-    return this.#ports.get(writtenAddress(host, port))?.answer;
+  stateOf({ host, port }: Address): PortState | undefined {
+    return this.#ports.get(writtenAddress(host, port))?.state;
   }
 
   /**
@@ -74,18 +74,9 @@ export class PortWatch {
     for (const address of far) this.#add(address, waitMs);
   }
 
-  keepOnly(addresses: readonly Address[]): void {
-    const kept = new Set(addresses.map(({ host, port }) => writtenAddress(host, port)));
-    for (const [key, port] of this.#ports) {
-      if (kept.has(key)) continue;
-      port.timer.cancel();
-      this.#failed.delete(port);
-      this.#ports.delete(key);
-    }
-  }
-
   stop(): void {
     for (const { timer } of this.#ports.values()) timer.cancel();
+    this.#ports.clear();
     this.#queue.clear();
   }
 
@@ -95,9 +86,11 @@ export class PortWatch {
 
   #add(address: Address, waitMs: number): void {
     const key = writtenAddress(address.host, address.port);
-    if (this.#ports.has(key) || this.#ports.size >= PORTS_MAX) return;
+    const known = this.#ports.get(key);
+    if (known !== undefined && address.countsConnections) known.address = address;
+    if (known !== undefined || this.#ports.size >= PORTS_MAX) return;
     const timer = this.#plan(key, waitMs + this.#parts.rng.next() * this.#periodMs);
-    this.#ports.set(key, { address, answer: undefined, timer });
+    this.#ports.set(key, { address, state: undefined, seenCount: 0, timer });
   }
 
   #plan(key: string, delayMs: number): Timer {
@@ -107,21 +100,24 @@ export class PortWatch {
   #connect(key: string): boolean {
     const port = this.#ports.get(key);
     if (port === undefined) return false;
-    port.timer.cancel();
-    port.timer = this.#plan(key, Math.max(this.#periodMs, this.#repeatMsMin));
-    void this.#parts.connect(port.address).then((result) => {
-      port.answer = answerOf(result);
-      const hasFailed = port.answer === "refused" || port.answer === "silent";
-      if (hasFailed && this.#ports.get(key) === port) this.#failed.add(port);
+    const { connect, clock } = this.#parts;
+    const startMs = clock.nowMs();
+    port.timer = this.#plan(key, this.#periodMs);
+    void connect(port.address).then((result) => {
+      if (this.#ports.get(key) !== port) return;
+      port.state = stateAfter(result);
+      if (port.state === "closed") this.#failed.add(port);
       else this.#failed.delete(port);
+      if (!result.ok || !port.address.countsConnections || !canBeSeen(clock.nowMs() - startMs)) return;
+      port.timer.cancel();
+      port.timer = this.#plan(key, this.#periodMs * 2 ** port.seenCount++);
     });
     return true;
   }
 }
 
 /** Any other failure is one of this node, such as a lack of file descriptors, and says nothing about the port. */
-export function answerOf({ ok, failure }: ProbeResult): PortAnswer | undefined {
-  if (ok) return "accepted";
-  if (failure === "refused") return "refused";
-  return failure === "timeout" || failure === "unreachable" ? "silent" : undefined;
+function stateAfter({ ok, failure }: ProbeResult): PortState | undefined {
+  if (ok) return "open";
+  return failure === "refused" || failure === "timeout" || failure === "unreachable" ? "closed" : undefined;
 }

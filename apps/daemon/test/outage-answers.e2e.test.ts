@@ -8,16 +8,23 @@ const UNSHARE = ["unshare", "--map-root-user", "--net"];
 const NETWORK = "ip link set lo up; ip address add 192.0.2.1/24 dev lo";
 const canRun = spawnSync(UNSHARE[0]!, [...UNSHARE.slice(1), "sh", "-ec", NETWORK]).status === 0;
 
+async function findingsOf(program: string): Promise<unknown[]> {
+  const directory = new TestDirectory();
+  onTestFinished(() => directory.remove());
+  const scenario = [process.execPath, join(import.meta.dirname, program)];
+  const child = directory.run([...UNSHARE, "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...scenario], {});
+  const { code, stdout, stderr } = await child.ended;
+  expect(code, stderr).toBe(0);
+  return stdout
+    .trim()
+    .split("\n")
+    .map((line): unknown => JSON.parse(line));
+}
+
 test.runIf(canRun)(
   "without a majority, a server, a client node, and their libraries leave out a dead instance",
   async () => {
-    const directory = new TestDirectory();
-    onTestFinished(() => directory.remove());
-    const scenario = [process.execPath, join(import.meta.dirname, "outage-scenario.ts")];
-    const child = directory.run([...UNSHARE, "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...scenario], {});
-    const { code, stdout, stderr } = await child.ended;
-    expect(code, stderr).toBe(0);
-
+    const findings = await findingsOf("outage-scenario.ts");
     const both = ["192.0.2.1", "192.0.2.2"];
     const usual = {
       library: both,
@@ -44,10 +51,17 @@ test.runIf(canRun)(
       callers: [],
       refusals: [refusal, refusal],
     };
-    const findings = stdout
-      .trim()
-      .split("\n")
-      .map((line): unknown => JSON.parse(line));
     expect(findings).toEqual([usual, usual, corrected, corrected, back, back, usual, usual, withoutServers]);
   },
 );
+
+test.runIf(canRun)("a recovered server leaves out the dead instance from its first answer", async () => {
+  const both = { dns: ["192.0.2.1", "192.0.2.2"], acceptedCount: 0 };
+  const living = { library: ["192.0.2.1"], dns: ["192.0.2.1"], balance: ["192.0.2.1"] };
+  expect(await findingsOf("recovery-scenario.ts")).toMatchObject([
+    both,
+    { ...living, isStale: true },
+    { ...living, isStale: false },
+    both,
+  ]);
+});

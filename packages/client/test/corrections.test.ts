@@ -110,6 +110,21 @@ test("an instance that the node still takes out stays out through the new state 
   expect([service.stateCount, picked()]).toEqual([2, "b"]);
 });
 
+test("an instance stays out if the watch of a restarted node is back before its corrections", async () => {
+  const { service, pass, correct, picked } = await start();
+  service.failure = NO_LEADER;
+  correct("a");
+  await pass(13);
+  service.isRestarting = true;
+  await pass(60);
+  service.failure = undefined;
+  while (service.waitingCount === 0) await pass(1);
+  expect(picked()).toBe("b");
+  service.isRestarting = false;
+  await pass(20);
+  expect(picked()).toBe("b");
+});
+
 test("beside a watch that is back, a correction brings back no instance that the cluster has taken out", async () => {
   const { service, balancer, pass, correct } = await afterOutage();
   for (const id of "bx") await service.set(id, { health: "critical" });

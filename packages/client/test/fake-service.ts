@@ -27,6 +27,8 @@ export class FakeService {
   /** The node's corrections, and how often it was asked for them. A node of 0.6.0 has none. */
   corrections: { id: string; definedIndex: number; health: string }[] | undefined = [];
   correctionsCount = 0;
+  /** Makes the questions for corrections fail, as while the node restarts. */
+  isRestarting = false;
   #logId = 1;
   /** The history begins after this log id. */
   #oldest = 1;
@@ -108,6 +110,7 @@ export class FakeService {
     while (this.failure === "silent" && isWatch) await this.#wait(init!.signal!, true);
     if (pathname.endsWith("/corrections")) {
       this.correctionsCount++;
+      if (this.isRestarting) throw new TypeError("fetch failed");
       if (this.corrections !== undefined) return Response.json({ items: this.corrections }, { headers: NODE_HEADERS });
       return Response.json({ status: 404, code: "DISTER_ERR_ROUTE", detail: "no such route" }, { status: 404 });
     }

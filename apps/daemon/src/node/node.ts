@@ -15,7 +15,7 @@ import {
   parsePeerAddress,
   Self,
 } from "@dister/server";
-import { type ClientComponents, type MemberSettings, machineNetwork } from "@dister/server/internal";
+import { type ClientComponents, type HostStats, type MemberSettings, machineNetwork } from "@dister/server/internal";
 import { takeFileLock } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import {
@@ -63,6 +63,7 @@ import { followChangedGroup } from "./changed-group.ts";
 import { DefaultTokenFile } from "./default-token-file.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
+import { OutageFile } from "./outage-file.ts";
 
 const MEMORY = memoryBudget();
 
@@ -217,20 +218,12 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   });
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
-  const host = {
-    ...hostStats(directory, () => peers.connections()),
-    ...(role !== ROLE.client && {
-      clientNodes: () => peers.clientNodes(),
-      fullestAddress: () => peers.fullestAddress(),
-    }),
-    blockedPorts: () => peers.blockedPorts(),
-    addresses: () => reachableAddresses(config, machineNetwork),
-    certificateEndMs: () => tls?.current.validToMs,
-    expiringIssuer: () => tls?.current.expiringIssuer,
-  };
+  const host = hostOf(config, peers, tls);
+  const outageStore = await OutageFile.open(directory, logger);
+  closers.push(() => outageStore.close());
   const scheduler = new TurnScheduler(clock);
-  const network = machineNetwork;
-  const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
+  const system = { network: machineNetwork, clock, scheduler, rng, logger };
+  const parts = { ...system, identity, self, transport: peers, rpc: peers, host, outageStore };
   const credentials = { tls: tls && (() => tls.current.context), defaultToken: () => tokenFile.secret };
   const api = { ...apiOptions(config), ...credentials, openFilesMax: filesMax, audit };
   const reloadCertificates = (): void => void tls?.reload();
@@ -263,6 +256,20 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
   logger.info("node started", { ...fields, api: url, ports: peers.ports() });
   return started(node, url, failed);
+}
+
+function hostOf(config: Config, peers: TcpPeers, tls: TlsFiles | undefined): HostStats {
+  return {
+    ...hostStats(dataDirectories(config.SavePath).directory, () => peers.connections()),
+    ...(config.Role !== ROLE.client && {
+      clientNodes: () => peers.clientNodes(),
+      fullestAddress: () => peers.fullestAddress(),
+    }),
+    blockedPorts: () => peers.blockedPorts(),
+    addresses: () => reachableAddresses(config, machineNetwork),
+    certificateEndMs: () => tls?.current.validToMs,
+    expiringIssuer: () => tls?.current.expiringIssuer,
+  };
 }
 
 async function openCertificates(config: Config, name: string, outputs: Outputs, closers: (() => unknown)[]) {

@@ -15,6 +15,7 @@ export interface DataDirectories {
 }
 
 export const LOCK_NAME = "lock";
+export const OUTAGE_NAME = "outage.json";
 
 export function dataDirectories(savePath: string): DataDirectories {
   const directory = join(savePath, "dister.db");

@@ -24,6 +24,7 @@ import {
   hasData,
   LOCK_NAME,
   moveDirectory,
+  OUTAGE_NAME,
   prepareDirectory,
   putInPlace,
   unusable,
@@ -243,6 +244,9 @@ async function build(
   const { nodeId, group } = identity;
   const directory = place.recoveringDraft;
   await copyFile(fileSystem, { from: join(place.directory, "state.db"), to: join(directory, "state.db") });
+  const outage = { from: join(place.directory, OUTAGE_NAME), to: join(directory, OUTAGE_NAME) };
+  // The node also starts without this file, or with a part of it.
+  if (fileSystem.exists(outage.from)) await copyFile(fileSystem, outage).catch(() => undefined);
   const after = await completeState(parts, join(directory, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));

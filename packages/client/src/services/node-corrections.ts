@@ -35,6 +35,7 @@ export class NodeCorrections {
   readonly #table: CorrectedTable;
   /** When the watch last delivered a state; undefined before the first. */
   #heardMs: number | undefined;
+  /** When the node last replied, or the watch came back. A node that restarts gives no reply until then. */
   #repliedMs = 0;
   #corrections: readonly Correction[] = [];
 
@@ -46,8 +47,10 @@ export class NodeCorrections {
 
   /** Call it whenever the table has taken a state from the watch. @returns the corrections that still hold. */
   heardFromWatch(): readonly Correction[] {
-    this.#heardMs = this.#core.platform.clock.nowMs();
-    this.#corrections = this.#heardMs - this.#repliedMs < REPLY_MS ? this.#kept(this.#corrections) : [];
+    const nowMs = this.#core.platform.clock.nowMs();
+    if (this.#silentMs >= SILENCE_MS) this.#repliedMs = nowMs;
+    this.#heardMs = nowMs;
+    this.#corrections = nowMs - this.#repliedMs < REPLY_MS ? this.#kept(this.#corrections) : [];
     return this.#corrections;
   }
 

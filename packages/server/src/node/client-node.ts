@@ -441,7 +441,7 @@ function clientDefaultToken(
 }
 
 function clientCorrections(
-  { clock, rng, logger }: ClientComponents,
+  { outageStore, clock, rng, logger }: ClientComponents,
   { agent, heartbeat, cache }: { agent: Agent; heartbeat: Heartbeat; cache: Cache },
 ): Corrections {
   return new Corrections({
@@ -451,6 +451,7 @@ function clientCorrections(
     ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
     isLeaderWaiting: () => heartbeat.isLeaderWaiting,
     service: (name) => cache.newestService(name),
+    outageStore,
     clock,
     rng,
     logger,

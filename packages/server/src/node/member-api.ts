@@ -232,7 +232,7 @@ function memberSubscribers(
 }
 
 function memberCorrections(
-  { state, clock, rng, logger }: NodeComponents,
+  { state, outageStore, clock, rng, logger }: NodeComponents,
   { member, agents }: { member: MemberState; agents: MemberAgents },
 ): Corrections {
   return new Corrections({
@@ -246,6 +246,7 @@ function memberCorrections(
       return agents.server.isLeaderWaiting;
     },
     service: (name) => (member.isRemoved ? undefined : state.service(name)),
+    outageStore,
     clock,
     rng,
     logger,

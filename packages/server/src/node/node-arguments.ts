@@ -54,6 +54,7 @@ const SHARED_OPTIONS = {
   rng: optional(CONTRACT_CHECKS.rng),
   logger: optional(CONTRACT_CHECKS.logger),
   host: optional(accepts.methods("disk", "connections")),
+  outageStore: optional(accepts.methods("save")),
   defer: callback,
   createApi: callback,
   peers: optional(accepts.arrayOf(accepts.fields<HelloAddress>({ host: checkString, raftPort: checkPort }))),
@@ -166,7 +167,7 @@ function checkNetwork(field: string, value: unknown): void {
 }
 
 function sharedComponents(given: NodeOptions): ClientComponents {
-  const { identity, self, transport, rpc, host, defer, createApi } = given;
+  const { identity, self, transport, rpc, host, outageStore, defer, createApi } = given;
   const {
     clock = systemClock,
     scheduler = new TurnScheduler(clock),
@@ -174,7 +175,21 @@ function sharedComponents(given: NodeOptions): ClientComponents {
     network = machineNetwork,
   } = given;
   const logger = guardedLogger(given.logger ?? NO_LOGGER);
-  return { identity, self, transport, rpc, host, defer, createApi, clock, scheduler, rng, network, logger };
+  return {
+    identity,
+    self,
+    transport,
+    rpc,
+    host,
+    outageStore,
+    defer,
+    createApi,
+    clock,
+    scheduler,
+    rng,
+    network,
+    logger,
+  };
 }
 
 function sharedOptions({ peers = [], api, checks }: Pick<MemberNodeOptions, "peers" | "api" | "checks">) {

@@ -9,7 +9,7 @@ type WithDefault = "logger" | "network" | "clock" | "scheduler" | "rng";
 /** The parts that every node uses. */
 export type ClientComponents = Pick<
   NodeOptions,
-  "identity" | "self" | "transport" | "rpc" | "host" | "defer" | "createApi"
+  "identity" | "self" | "transport" | "rpc" | "host" | "outageStore" | "defer" | "createApi"
 > & {
   readonly [Name in WithDefault]: NonNullable<NodeOptions[Name]>;
 };

@@ -19,6 +19,7 @@ import type { Self } from "../cluster/identity/self.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
 import type { ApplicationRules } from "../dispatch/application-rules.ts";
 import type { AgentOptions } from "../features/agents/agent.ts";
+import type { OutageStore } from "../features/corrections/outage-store.ts";
 import type { CheckerOptions } from "../features/health/checker.ts";
 import type { HealthOptions } from "../features/health/health-monitor.ts";
 import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
@@ -60,6 +61,11 @@ export interface NodeOptions {
    * @internal
    */
   readonly host?: HostStats | undefined;
+  /**
+   * Keeps the corrections of an outage across a restart. Default: a restart ends them.
+   * @internal
+   */
+  readonly outageStore?: OutageStore | undefined;
   /**
    * For simulations: replaces `setImmediate`.
    * @internal

@@ -1,5 +1,6 @@
 import { ConsulApi } from "@dister/consul";
 import { IdentityFile, MemberNode, type MemberNodeOptions, Self } from "@dister/server";
+import type { OutageStore, SavedOutage } from "@dister/server/internal";
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
@@ -80,6 +81,7 @@ export class Server {
   /** A process that has ended completes nothing. */
   #killed = Promise.withResolvers<void>();
   #isRetired = false;
+  #savedOutage: SavedOutage | undefined;
 
   constructor(parts: ServerParts, { member, cluster, log, state }: ServerData) {
     this.member = member;
@@ -119,6 +121,7 @@ export class Server {
       rpc: whileRunning(peer, host),
       network: NO_NETWORK,
       applicationRules,
+      outageStore: this.#outageStore(),
       logger: NO_LOGGER,
       createApi: (parts) => (this.transport = new Transport(parts, host, address.ports.api)),
       minNode: 1,
@@ -168,5 +171,12 @@ export class Server {
   async close(): Promise<void> {
     this.retire();
     await Promise.all(this.#stores.map((store) => store.close()));
+  }
+
+  #outageStore(): OutageStore {
+    const save = (outage: SavedOutage | undefined): void => {
+      this.#savedOutage = outage;
+    };
+    return { saved: this.#savedOutage, save };
   }
 }

@@ -26,7 +26,8 @@ interface Asker {
 
 /**
  * A story of the workload `machines`: all packets to the majority of the servers are dropped, and usually those to the rest of their
- * zone too. Later, two instances on the other side die, of which one has a check. Then the sides meet again.
+ * zone too. Later, two instances on the other side die, of which one has a check. A server on that side may restart.
+ * Then the sides meet again.
  */
 export class LostZone {
   readonly #world: World;
@@ -104,6 +105,7 @@ export class LostZone {
     await this.#sleep(LIMITS_MS.death + slowerMs);
     await this.#expect("lost-zones", askers, without([...lost, HOSTS.dying, home.address]));
 
+    if (this.#world.simulation.random("restart in an outage").chance(0.5)) await Promise.all(minority.map(restart));
     await cuts;
     for (const heal of heals) heal();
     this.#isCut = false;
@@ -136,16 +138,25 @@ export class LostZone {
     }
   }
 
-  #askerOn({ member, running }: Server): Asker {
-    const { node, host } = running!;
-    const rng = this.#world.simulation.random(`DNS on ${member.name}`);
-    const dns = new DnsServer({ backend: node.backend, clock: host.clock, rng, logger: NO_LOGGER }, { port: 0 });
-    return { name: `DNS on ${member.name}`, ask: () => resolve({ running: { host, dns } }, SERVICE) };
+  #askerOn(server: Server): Asker {
+    const name = `DNS on ${server.member.name}`;
+    const rng = this.#world.simulation.random(name);
+    const ask = () => {
+      const { node, host } = server.running!;
+      const dns = new DnsServer({ backend: node.backend, clock: host.clock, rng, logger: NO_LOGGER }, { port: 0 });
+      return resolve({ running: { host, dns } }, SERVICE);
+    };
+    return { name, ask };
   }
 
   #sleep(ms: number): Promise<void> {
     return this.#world.simulation.sleep(ms, "the loss of a zone continues");
   }
+}
+
+async function restart(server: Server): Promise<void> {
+  await server.stop();
+  await server.start();
 }
 
 function askersOn(machine: AgentMachine): Asker[] {

@@ -156,6 +156,14 @@ const BUGS: readonly PlantedBug[] = [
     replace: "if (results.length >= 0) return stored.health;",
   },
   {
+    name: "restart-ends-corrections",
+    bug: "a server that restarts in an outage answers with the dead instances again",
+    rule: "reunions",
+    file: "server/src/features/corrections/corrections.ts",
+    find: "const saved = parts.outageStore?.saved;",
+    replace: "const saved = undefined;",
+  },
+  {
     name: "corrections-outlast-outage",
     bug: "a node keeps its corrections long after it is up to date again",
     rule: "reunions",

@@ -23,6 +23,8 @@ export interface Correction {
   readonly reason: "checkPasses" | "checkFails" | "portClosed";
 }
 
+export type StaleInstance = Pick<ServiceInstance, "id" | "sinceMs" | "lease">;
+
 type Settings = Pick<Service, "lastResort">;
 
 /**
@@ -58,13 +60,12 @@ export function correct(
 /**
  * Returns the corrections that a node keeps when it is up to date again: those for closed ports, unless the cluster has since changed
  * the status of the instance, or another process has registered it. `definedIndex` cannot tell, because `dister recover` changes each.
- * @param stale - the instances as they were while the state was stale.
+ * @param stale - the instances as they were while the state was stale. It can have several versions of one.
  */
-export function keptCorrections(corrections: readonly Correction[], stale: readonly ServiceInstance[]): Correction[] {
-  const byId = new Map(stale.map((instance) => [instance.id, instance]));
-  return corrections.filter(({ instance, reason }) => {
-    const old = byId.get(instance.id);
-    return reason === "portClosed" && old?.sinceMs === instance.sinceMs && old.lease === instance.lease;
+export function keptCorrections(corrections: readonly Correction[], stale: readonly StaleInstance[]): Correction[] {
+  const byId = Map.groupBy(stale, ({ id }) => id);
+  return corrections.filter(({ instance: { id, sinceMs, lease }, reason }) => {
+    return reason === "portClosed" && byId.get(id)?.some((old) => old.sinceMs === sinceMs && old.lease === lease);
   });
 }
 

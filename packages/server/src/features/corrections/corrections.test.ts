@@ -1,81 +1,14 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import type { ProbeResult } from "@dister/health";
-import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { NO_LOGGER, type Service, type ServiceInstance } from "@dister/types";
-import { type Check, hexIdOf } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal/timers";
+import { NO_LOGGER, type ServiceInstance } from "@dister/types";
+import { hexIdOf } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Node, OPEN, REFUSED, SILENT, serviceAt } from "../../../test/correcting-node.ts";
 import { serviceOf } from "../../../test/service-of.ts";
-import type { ObserverReport } from "../../peers/member-messages.ts";
 import { CHECKER_DEFAULTS, Checker } from "../health/checker.ts";
 import { ServiceBalancers } from "../services/service-balancers.ts";
-import { Corrections } from "./corrections.ts";
 import { CONNECTIONS_PER_SECOND } from "./port-watch.ts";
-
-const OPEN: ProbeResult = { ok: true, answered: true, latencyMs: 1, output: "" };
-const REFUSED: ProbeResult = { ...OPEN, ok: false, failure: "refused" };
-const SILENT: ProbeResult = { ...OPEN, ok: false, answered: false, failure: "timeout" };
-
-function serviceAt(ports: readonly number[], more: (port: number) => object = () => ({})): Service {
-  const instances = ports.map((port) => ({ id: `p${port}`, host: "192.0.2.1", port, checks: [], ...more(port) }));
-  return serviceOf({ name: "web", instances }, { health: "passing" });
-}
-
-/** A node that has lost its leader at the time at which it is created. */
-class Node {
-  readonly connections: { host: string; port: number; atMs: number }[] = [];
-  /** By port; all others are open. */
-  readonly results = new Map<number, ProbeResult>();
-  /** How long a connection takes, as when the process gets no CPU. */
-  connectMs = 0;
-  readonly corrections: Corrections;
-  vote: ObserverReport | undefined;
-  isFresh = false;
-  isLeaderWaiting = false;
-  /** The age of the state while it is fresh. */
-  ageMs = 0;
-  readonly logged: unknown[] = [];
-  readonly clock = new ManualClock();
-  service: Service;
-
-  constructor(service: Service, { seed = 1, machineCount = 3 } = {}) {
-    const { clock } = this;
-    const startMs = clock.nowMs();
-    this.service = service;
-    const connect = async ({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> => {
-      this.connections.push({ host: host!, port: port!, atMs: clock.nowMs() - startMs });
-      if (this.connectMs > 0) await sleep(clock, this.connectMs);
-      return this.results.get(port!) ?? OPEN;
-    };
-    this.corrections = new Corrections({
-      checker: { connect, vote: () => this.vote, keys: () => (this.vote ? [this.vote.key] : []).values() },
-      zone: () => "here",
-      machineCount: () => machineCount,
-      ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),
-      isLeaderWaiting: () => this.isLeaderWaiting,
-      service: () => this.service,
-      clock,
-      rng: new SeededRng(seed),
-      logger: { ...NO_LOGGER, info: (_message, fields) => void this.logged.push(fields) },
-    });
-  }
-
-  ask(): (number | undefined)[] {
-    const { instances } = this.corrections.corrected(this.service);
-    return instances.filter(isHealthy).map(({ port }) => port);
-  }
-
-  /** @param stepMs - the longest time that a connection seems to take. */
-  async pass(ms: number, stepMs = 500): Promise<void> {
-    for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
-      this.clock.advance(stepMs);
-      // Delivers the results of the connections.
-      await Promise.resolve();
-    }
-  }
-}
 
 /** The most of these times within any one second. */
 function busiestSecond(timesMs: readonly number[]): number {
@@ -370,6 +303,13 @@ test("a node makes no connection outside Checks.targets, and such an instance st
   node.ask();
   await node.pass(16_000);
   expect(node.ask()).toEqual([1, 2]);
+});
+
+test("the connections of a node that stops close no port", async () => {
+  const parts = { clock: new ManualClock(), rng: new SeededRng(1), logger: NO_LOGGER, onState: () => undefined };
+  const checker = new Checker(parts, CHECKER_DEFAULTS);
+  checker.stop();
+  expect(await checker.connect({ host: "127.0.0.1", port: 1 })).toMatchObject({ failure: "notRun" });
 });
 
 test("a node logs its corrections when they have changed", async () => {

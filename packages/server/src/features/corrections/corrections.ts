@@ -4,6 +4,7 @@ import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { AFTER_RETURN_MS_MAX, overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
+import type { OutageStore, SavedOutage } from "./outage-store.ts";
 
 /** The age of the state from which a node corrects its answers, in milliseconds. An election takes far less. */
 const STALE_MS = 10_000;
@@ -14,8 +15,8 @@ const ASKED_MS = 600_000;
 /** How long the end of a lease can take to reach a node after the leader has stopped waiting, in milliseconds. */
 const JUDGMENT_MS = 5_000;
 const REPORTED_MAX = 20;
-/** The shortest time between two log lines about the corrections, in milliseconds. */
-const LOG_MS = 10_000;
+/** The time after which the corrections are saved again, and logged if they have changed, in milliseconds. */
+const RECORD_MS = 10_000;
 const NO_CORRECTIONS: CorrectionsReport = { count: 0, instances: [] };
 
 interface CorrectionsParts extends OutageParts {
@@ -25,6 +26,8 @@ interface CorrectionsParts extends OutageParts {
   readonly isLeaderWaiting: () => boolean;
   /** Returns the newest copy that this node has of a service. */
   readonly service: (name: string) => Service | undefined;
+  /** Without it, a restart ends the corrections. */
+  readonly outageStore?: OutageStore | undefined;
   readonly logger: Logger;
 }
 
@@ -32,8 +35,8 @@ interface CorrectionsParts extends OutageParts {
  * Corrects the answers of DNS and of balancing in an outage, by what the node can see itself.
  *
  * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it notes the names), in an *outage* (`#outage` is set), or
- * *stopped*. An outage begins when the state is stale. It lasts until the node is up to date again, and a new leader
- * has had the time to find the dead instances. No correction outlasts an outage.
+ * *stopped*. An outage begins when the state is stale, or goes on from before a restart. It lasts until the node is up to date again,
+ * and a new leader has had the time to find the dead instances. No correction outlasts an outage.
  */
 export class Corrections {
   readonly #parts: CorrectionsParts;
@@ -53,8 +56,13 @@ export class Corrections {
 
   constructor(parts: CorrectionsParts) {
     this.#parts = parts;
-    this.#startMs = parts.clock.nowMs();
-    this.#askedSinceMs = this.#startMs;
+    this.#askedSinceMs = parts.clock.nowMs();
+    const saved = parts.outageStore?.saved;
+    this.#startMs = saved === undefined ? parts.clock.nowMs() : Number.NEGATIVE_INFINITY;
+    if (saved === undefined) return;
+    this.#asked = new Set(saved.instances.map(({ service }) => service));
+    this.#beginOutage(saved);
+    this.#tick();
   }
 
   /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
@@ -81,11 +89,12 @@ export class Corrections {
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+    this.#save();
     this.#outage?.end();
     this.#outage = undefined;
   }
 
-  /** A node that has just started gets the usual time to find a leader. */
+  /** A node that has just started gets the usual time to find a leader, unless it has stopped in an outage. */
   get #staleMs(): number {
     const { ageMs, clock } = this.#parts;
     return Math.min(ageMs(), clock.nowMs() - this.#startMs);
@@ -113,6 +122,7 @@ export class Corrections {
   #endOutage(): void {
     this.#outage?.end();
     this.#outage = undefined;
+    this.#parts.outageStore?.save(undefined);
     this.#parts.logger.info("up to date again, no longer correcting answers");
   }
 
@@ -141,14 +151,14 @@ export class Corrections {
     this.#narrowOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
     if (this.#outage === undefined) this.#forgetOldNames();
-    else this.#logChanges();
+    else this.#record();
     const delayMs = this.#outage === undefined ? Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs) : OUTAGE_TICK_MS;
     const isIdle = this.#asked.size + this.#askedBefore.size === 0;
     this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
   }
 
-  #beginOutage(): void {
-    this.#outage = new Outage(this.#parts, () => --this.#lastIndex);
+  #beginOutage(saved?: SavedOutage): void {
+    this.#outage = new Outage(this.#parts, () => --this.#lastIndex, saved);
     this.#beginCorrecting(this.#outage);
   }
 
@@ -159,12 +169,17 @@ export class Corrections {
   }
 
   /** A client node without any server shows its status only to its own token. Its log still has the report. */
-  #logChanges(): void {
+  #record(): void {
     const atMs = this.#parts.clock.nowMs();
-    if (atMs - this.#logged.atMs < LOG_MS) return;
+    if (atMs - this.#logged.atMs < RECORD_MS) return;
+    this.#save();
     const report = this.report() ?? NO_CORRECTIONS;
     if (!isDeepStrictEqual(report, this.#logged.report)) this.#parts.logger.info("corrected answers", { ...report });
     this.#logged = { report, atMs };
+  }
+
+  #save(): void {
+    if (this.#outage !== undefined) this.#parts.outageStore?.save(this.#outage.toSave());
   }
 
   #forgetOldNames(): void {

@@ -3,7 +3,8 @@ import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Checker } from "../health/checker.ts";
 import { type Correction, correct, keptCorrections, type OwnResult, type PortState, type Seen } from "./correct.ts";
-import { PortWatch } from "./port-watch.ts";
+import type { SavedInstance, SavedOutage } from "./outage-store.ts";
+import { type Address, PortWatch } from "./port-watch.ts";
 import { watchedAddress } from "./watched-address.ts";
 
 /** For how long the corrections of a service are used before they are computed again, in milliseconds. */
@@ -30,19 +31,26 @@ export interface Corrected {
 export class Outage {
   readonly #parts: OutageParts;
   readonly #nextIndex: () => number;
+  readonly #machineCount: () => number;
   readonly #ports: PortWatch;
   /** By the name of the service, and then by its stored `modifyIndex`. */
   readonly #known = new Map<string, Map<number, Corrected & { readonly atMs: number }>>();
   /** The instances of each service, as this node last saw them while its state was stale. */
   readonly #staleInstances = new Map<string, readonly ServiceInstance[]>();
+  /** The same from before a restart, by service. A node that has just started may have no state, or an older one. */
+  readonly #restored: ReadonlyMap<string, readonly SavedInstance[]>;
   #upToDateSinceMs: number | undefined;
   #isOnlyForAgents = false;
 
   /** @param nextIndex - returns a `modifyIndex` that no service has had. */
-  constructor(parts: OutageParts, nextIndex: () => number) {
+  constructor(parts: OutageParts, nextIndex: () => number, saved: SavedOutage | undefined) {
     this.#parts = parts;
     this.#nextIndex = nextIndex;
-    this.#ports = new PortWatch({ ...parts, connect: (address) => parts.checker.connect(address) });
+    this.#machineCount = () => Math.max(parts.machineCount(), saved?.machineCount ?? 0);
+    const connect = (address: Address) => parts.checker.connect(address);
+    this.#ports = new PortWatch({ ...parts, machineCount: this.#machineCount, connect });
+    this.#restored = Map.groupBy(saved?.instances ?? [], ({ service }) => service);
+    for (const { address, state } of saved?.instances ?? []) this.#ports.restore(address, state);
   }
 
   /** Undefined while the state is stale. */
@@ -86,6 +94,16 @@ export class Outage {
     return next;
   }
 
+  /** Returns what the next process needs to go on: the instances of the services that have a closed port. */
+  toSave(): SavedOutage | undefined {
+    if (!this.#ports.hasFailures) return undefined;
+    const services = new Set([...this.#restored.keys(), ...this.#staleInstances.keys()]);
+    const instances = Array.from(services, (service) => this.#triedInstances(service))
+      .filter((tried) => tried.some(({ state }) => state === "closed"))
+      .flat();
+    return instances.length === 0 ? undefined : { machineCount: this.#machineCount(), instances };
+  }
+
   end(): void {
     this.#ports.stop();
   }
@@ -101,8 +119,20 @@ export class Outage {
       port: this.#portState(instance),
     }));
     if (isStale) return all;
-    const kept = keptCorrections(all, this.#staleInstances.get(name) ?? []);
+    const kept = keptCorrections(all, [...(this.#restored.get(name) ?? []), ...(this.#staleInstances.get(name) ?? [])]);
     return this.#isOnlyForAgents ? kept.filter(({ instance }) => instance.agent !== undefined) : kept;
+  }
+
+  #triedInstances(service: string): SavedInstance[] {
+    const stale = (this.#staleInstances.get(service) ?? []).flatMap((instance) =>
+      watchedAddress(instance).map((address) => ({ ...instance, address })),
+    );
+    const tried = new Map<string, SavedInstance>();
+    for (const { id, sinceMs, lease, address } of [...(this.#restored.get(service) ?? []), ...stale]) {
+      const state = this.#ports.stateOf(address);
+      if (state !== undefined) tried.set(`${id} ${sinceMs} ${lease}`, { service, id, sinceMs, lease, address, state });
+    }
+    return [...tried.values()];
   }
 
   #hasOwnChecks(service: string): boolean {

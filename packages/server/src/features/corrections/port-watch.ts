@@ -20,7 +20,7 @@ export interface Address {
   readonly host: string;
   readonly port: number;
   /** True for MySQL, which blocks a host after it has seen 100 connections without a login. */
-  readonly countsConnections?: boolean;
+  readonly countsConnections: boolean;
 }
 
 export interface PortWatchParts {
@@ -59,7 +59,7 @@ export class PortWatch {
   }
 
   /** Undefined before the first result, and for an address that checks may not use. */
-  stateOf({ host, port }: Address): PortState | undefined {
+  stateOf({ host, port }: Pick<Address, "host" | "port">): PortState | undefined {
     return this.#ports.get(writtenAddress(host, port))?.state;
   }
 
@@ -72,6 +72,13 @@ export class PortWatch {
     for (const address of near) this.#add(address, 0);
     const waitMs = ((this.#ports.size - before) * 1_000) / CONNECTIONS_PER_SECOND;
     for (const address of far) this.#add(address, waitMs);
+  }
+
+  /** Adds a port whose state an earlier process has found. */
+  restore(address: Address, state: PortState): void {
+    this.#add(address, 0);
+    const port = this.#ports.get(writtenAddress(address.host, address.port));
+    if (port !== undefined) this.#setState(port, state);
   }
 
   stop(): void {
@@ -93,6 +100,12 @@ export class PortWatch {
     this.#ports.set(key, { address, state: undefined, seenCount: 0, timer });
   }
 
+  #setState(port: Port, state: PortState | undefined): void {
+    port.state = state;
+    if (state === "closed") this.#failed.add(port);
+    else this.#failed.delete(port);
+  }
+
   #plan(key: string, delayMs: number): Timer {
     return this.#parts.clock.setTimer(delayMs, () => this.#queue.add(key));
   }
@@ -105,9 +118,7 @@ export class PortWatch {
     port.timer = this.#plan(key, this.#periodMs);
     void connect(port.address).then((result) => {
       if (this.#ports.get(key) !== port) return;
-      port.state = stateAfter(result);
-      if (port.state === "closed") this.#failed.add(port);
-      else this.#failed.delete(port);
+      this.#setState(port, stateAfter(result) ?? port.state);
       if (!result.ok || !port.address.countsConnections || !canBeSeen(clock.nowMs() - startMs)) return;
       port.timer.cancel();
       port.timer = this.#plan(key, this.#periodMs * 2 ** port.seenCount++);

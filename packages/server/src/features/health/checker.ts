@@ -168,12 +168,11 @@ export class Checker {
 
   /**
    * Finds out once whether a port accepts connections, as a `tcp` check does. The result is `notRun` for an address that checks may not
-   * use, and for a name that means this machine.
+   * use, for a name that means this machine, and after {@link stop}.
    */
   connect({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> {
     const check: Check = { ...CHECK_TIMING, id: "port", type: "tcp", host, port, timeoutMs: CONNECT_MS };
-    const settings = { ...this.#settings, clock: this.#unpausedClock, allow: this.#allowWithoutLoopback };
-    return this.#probe?.(check) ?? probeFor("tcp", check, settings)(AbortSignal.any([this.#stopped.signal]));
+    return this.#probe?.(check) ?? this.#tryPort(check);
   }
 
   /** Number of started and late checks, and the largest delay in milliseconds. */
@@ -184,6 +183,13 @@ export class Checker {
   stop(): void {
     this.#stopped.abort();
     this.#scheduler.stop();
+  }
+
+  async #tryPort(check: Check): Promise<ProbeResult> {
+    const settings = { ...this.#settings, clock: this.#unpausedClock, allow: this.#allowWithoutLoopback };
+    const signal = AbortSignal.any([this.#stopped.signal]);
+    const result = await probeFor("tcp", check, settings)(signal);
+    return signal.aborted ? { ...result, ok: false, failure: "notRun" } : result;
   }
 
   async #check({ known }: AssignedTarget, signal: AbortSignal): Promise<ProbeResult> {

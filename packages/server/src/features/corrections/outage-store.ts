@@ -1,0 +1,24 @@
+// What a node keeps of an outage across its restart. A leader that has just started knows no port, so it cannot judge for a whole lease.
+
+import type { PortState, StaleInstance } from "./correct.ts";
+import type { Address } from "./port-watch.ts";
+
+/** An instance as it was while the state was stale, and what the node has last found at its port. */
+export interface SavedInstance extends StaleInstance {
+  readonly service: string;
+  readonly address: Address;
+  readonly state: PortState;
+}
+
+export interface SavedOutage {
+  /** It sets the pace of the connections, and a client node forgets it with a restart. */
+  readonly machineCount: number;
+  readonly instances: readonly SavedInstance[];
+}
+
+export interface OutageStore {
+  /** Undefined unless the last process has ended in an outage in which some port was closed. */
+  readonly saved: SavedOutage | undefined;
+  /** Replaces what is saved, without waiting for the disk. It is also called when nothing has changed. */
+  save(outage: SavedOutage | undefined): void;
+}

@@ -1,0 +1,81 @@
+import type { ProbeResult } from "@dister/health";
+import { isHealthy } from "@dister/model/services";
+import { ManualClock, SeededRng } from "@dister/testing";
+import { NO_LOGGER, type Service } from "@dister/types";
+import type { Check } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal/timers";
+import { Corrections } from "../src/features/corrections/corrections.ts";
+import type { SavedOutage } from "../src/features/corrections/outage-store.ts";
+import type { ObserverReport } from "../src/peers/member-messages.ts";
+import { serviceOf } from "./service-of.ts";
+
+export const OPEN: ProbeResult = { ok: true, answered: true, latencyMs: 1, output: "" };
+export const REFUSED: ProbeResult = { ...OPEN, ok: false, failure: "refused" };
+export const SILENT: ProbeResult = { ...OPEN, ok: false, answered: false, failure: "timeout" };
+
+export function serviceAt(ports: readonly number[], more: (port: number) => object = () => ({})): Service {
+  const instances = ports.map((port) => ({ id: `p${port}`, host: "192.0.2.1", port, checks: [], ...more(port) }));
+  return serviceOf({ name: "web", instances }, { health: "passing" });
+}
+
+/** A node that has lost its leader at the time at which it is created. */
+export class Node {
+  readonly connections: { host: string; port: number; atMs: number }[] = [];
+  /** By port; all others are open. */
+  readonly results = new Map<number, ProbeResult>();
+  /** How long a connection takes, as when the process gets no CPU. */
+  connectMs = 0;
+  readonly corrections: Corrections;
+  vote: ObserverReport | undefined;
+  isFresh = false;
+  isLeaderWaiting = false;
+  /** The age of the state while it is fresh. */
+  ageMs = 0;
+  readonly logged: unknown[] = [];
+  readonly clock = new ManualClock();
+  service: Service;
+  saved: SavedOutage | undefined;
+
+  constructor(service: Service, { seed = 1, machineCount = 3 } = {}, saved?: SavedOutage) {
+    this.saved = saved;
+    const { clock } = this;
+    const startMs = clock.nowMs();
+    this.service = service;
+    const connect = async ({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> => {
+      this.connections.push({ host: host!, port: port!, atMs: clock.nowMs() - startMs });
+      if (this.connectMs > 0) await sleep(clock, this.connectMs);
+      return this.results.get(port!) ?? OPEN;
+    };
+    this.corrections = new Corrections({
+      checker: { connect, vote: () => this.vote, keys: () => (this.vote ? [this.vote.key] : []).values() },
+      zone: () => "here",
+      machineCount: () => machineCount,
+      ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),
+      isLeaderWaiting: () => this.isLeaderWaiting,
+      service: () => this.service,
+      outageStore: {
+        saved,
+        save: (outage) => {
+          this.saved = outage;
+        },
+      },
+      clock,
+      rng: new SeededRng(seed),
+      logger: { ...NO_LOGGER, info: (_message, fields) => void this.logged.push(fields) },
+    });
+  }
+
+  ask(): (number | undefined)[] {
+    const { instances } = this.corrections.corrected(this.service);
+    return instances.filter(isHealthy).map(({ port }) => port);
+  }
+
+  /** @param stepMs - the longest time that a connection seems to take. */
+  async pass(ms: number, stepMs = 500): Promise<void> {
+    for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
+      this.clock.advance(stepMs);
+      // Delivers the results of the connections.
+      await Promise.resolve();
+    }
+  }
+}

@@ -23,8 +23,9 @@ export class Node {
   readonly connections: { host: string; port: number; atMs: number }[] = [];
   /** By port; all others are open. */
   readonly results = new Map<number, ProbeResult>();
-  /** How long a connection takes, as when the process gets no CPU. */
+  /** How long a connection takes on the network, and for how long the process gets no CPU during one. */
   connectMs = 0;
+  pauseMs = 0;
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
@@ -43,6 +44,7 @@ export class Node {
     this.service = service;
     const connect = async ({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> => {
       this.connections.push({ host: host!, port: port!, atMs: clock.nowMs() - startMs });
+      clock.pause(this.pauseMs);
       if (this.connectMs > 0) await sleep(clock, this.connectMs);
       return this.results.get(port!) ?? OPEN;
     };
@@ -70,10 +72,9 @@ export class Node {
     return instances.filter(isHealthy).map(({ port }) => port);
   }
 
-  /** @param stepMs - the longest time that a connection seems to take. */
-  async pass(ms: number, stepMs = 500): Promise<void> {
-    for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
-      this.clock.advance(stepMs);
+  async pass(ms: number): Promise<void> {
+    for (let passedMs = 0; passedMs < ms; passedMs += 500) {
+      this.clock.advance(500);
       // Delivers the results of the connections.
       await Promise.resolve();
     }

@@ -219,7 +219,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
   const host = hostOf(config, peers, tls);
-  const outageStore = await OutageFile.open(directory, logger);
+  const outageStore = await OutageFile.open(directory, { clock, logger });
   closers.push(() => outageStore.close());
   const scheduler = new TurnScheduler(clock);
   const system = { network: machineNetwork, clock, scheduler, rng, logger };

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { SavedOutage } from "@dister/server/internal";
@@ -19,7 +19,8 @@ function setUp() {
   const directory = mkdtempSync(join(tmpdir(), "dister-outage-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const warnings: string[] = [];
-  const open = () => OutageFile.open(directory, { ...NO_LOGGER, warn: (message) => void warnings.push(message) });
+  const logger = { ...NO_LOGGER, warn: (message: string) => void warnings.push(message) };
+  const open = (laterMs = 0) => OutageFile.open(directory, { clock: { wallMs: () => Date.now() + laterMs }, logger });
   return { directory, path: join(directory, "outage.json"), warnings, open };
 }
 
@@ -35,11 +36,26 @@ test("the next process gets the last outage that was saved, and no file stays af
   expect([first.saved, second.saved, readdirSync(directory), warnings]).toEqual([undefined, OUTAGE, [], []]);
 });
 
+test("a file counts for an hour after the last save, also if that has changed nothing", async () => {
+  const { directory, path, warnings, open } = setUp();
+  const file = await open();
+  file.save(OUTAGE);
+  await file.close();
+  utimesSync(path, 0, 0);
+  file.save(OUTAGE);
+  await file.close();
+  expect((await open(1_800_000)).saved).toEqual(OUTAGE);
+  const late = await open(3_700_000);
+  await late.close();
+  expect([late.saved, readdirSync(directory), warnings]).toEqual([undefined, [], []]);
+});
+
 test.each([
   ["is empty", ""],
   ["is cut off", JSON.stringify(OUTAGE).slice(0, -9)],
   ["contains null", "null"],
   ["has a wrong port", JSON.stringify(OUTAGE).replace("3306", "330600")],
+  ["has too many machines", JSON.stringify({ ...OUTAGE, machineCount: 6e9 })],
   ["has a wrong state", JSON.stringify(OUTAGE).replace("closed", "cloned")],
 ])("a file that %s gets one warning, and is removed", async (_how, text) => {
   const { directory, path, warnings, open } = setUp();

@@ -1,14 +1,19 @@
 import { existsSync } from "node:fs";
-import { readFile, rm } from "node:fs/promises";
+import { readFile, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import type { OutageStore, SavedInstance, SavedOutage } from "@dister/server/internal";
-import type { Logger } from "@dister/types";
+import { type Clock, LIMITS, type Logger } from "@dister/types";
 import { accepts, checkBoolean, checkOneOf, checkPort, checkString } from "@dister/types/internal/arguments";
 import { replaceFile } from "@dister/types/internal/files";
 import { OUTAGE_NAME } from "../offline/data-directories.ts";
 
 /** The text that stands for no file. */
 const NOTHING = "";
+/** A node that has been down for more milliseconds starts without the file, because any port may have changed. */
+const AGE_MS_MAX = 3_600_000;
+
+/** More than a cluster can have, with its members. */
+const MACHINES_MAX = 2 * LIMITS.clientNodesMax;
 
 const checkInstance = accepts.fields<SavedInstance>({
   service: checkString,
@@ -23,36 +28,45 @@ const checkInstance = accepts.fields<SavedInstance>({
   state: (field, value) => checkOneOf(field, value, ["open", "closed"]),
 });
 const checkOutage = accepts.fields<SavedOutage>({
-  machineCount: accepts.integer(),
+  machineCount: accepts.integer(0, MACHINES_MAX),
   instances: accepts.arrayOf(checkInstance),
 });
 
-/** The file with the ports that a node has tried in an outage. The node can find all of it again, so no error stops the node. */
+interface OutageFileParts {
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly logger: Logger;
+}
+
+/**
+ * The file with the ports that a node has tried in an outage. Its time of modification says when the node last found it true.
+ * The node can find all of it again, so no error stops the node.
+ */
 export class OutageFile implements OutageStore {
   saved: SavedOutage | undefined;
   readonly #path: string;
-  readonly #logger: Logger;
-  /** What the file is to contain; undefined after a failure. */
-  #text: string | undefined = NOTHING;
+  readonly #parts: OutageFileParts;
+  #wanted = NOTHING;
+  /** What the file contains; undefined if that is unknown. */
+  #written: string | undefined;
   #writing = Promise.resolve();
 
-  private constructor(path: string, logger: Logger) {
+  private constructor(path: string, parts: OutageFileParts) {
     this.#path = path;
-    this.#logger = logger;
+    this.#parts = parts;
   }
 
   /** @param directory - the data directory. */
-  static async open(directory: string, logger: Logger): Promise<OutageFile> {
-    const file = new OutageFile(join(directory, OUTAGE_NAME), logger);
-    if (existsSync(file.#path)) await file.#read();
+  static async open(directory: string, parts: OutageFileParts): Promise<OutageFile> {
+    const file = new OutageFile(join(directory, OUTAGE_NAME), parts);
+    if (!existsSync(file.#path)) return file;
+    file.saved = await file.#read().catch((error: Error) => file.#warn(error));
+    if (file.saved === undefined) file.save(undefined);
     return file;
   }
 
   save(outage: SavedOutage | undefined): void {
-    const text = outage === undefined ? NOTHING : JSON.stringify(outage);
-    if (text === this.#text) return;
-    this.#text = text;
-    this.#writing = this.#writing.then(() => this.#write(text)).catch((error: Error) => this.#fail(error));
+    this.#wanted = outage === undefined ? NOTHING : JSON.stringify(outage);
+    this.#writing = this.#writing.then(() => this.#write(this.#wanted)).catch((error: Error) => this.#warn(error));
   }
 
   /** Resolves when all writes have ended. */
@@ -60,24 +74,24 @@ export class OutageFile implements OutageStore {
     return this.#writing;
   }
 
-  async #read(): Promise<void> {
-    try {
-      this.#text = await readFile(this.#path, "utf8");
-      const saved: SavedOutage = JSON.parse(this.#text);
-      checkOutage(OUTAGE_NAME, saved);
-      this.saved = saved;
-    } catch (error) {
-      this.#fail(error as Error);
-      this.save(undefined);
-    }
+  async #read(): Promise<SavedOutage | undefined> {
+    if (this.#parts.clock.wallMs() - (await stat(this.#path)).mtimeMs > AGE_MS_MAX) return undefined;
+    const saved: SavedOutage = JSON.parse(await readFile(this.#path, "utf8"));
+    checkOutage(OUTAGE_NAME, saved);
+    return saved;
   }
 
-  #write(text: string): Promise<void> {
-    return text === NOTHING ? rm(this.#path, { force: true }) : replaceFile(this.#path, text, { mode: 0o600 });
+  async #write(text: string): Promise<void> {
+    const isChanged = text !== this.#written;
+    const now = new Date(this.#parts.clock.wallMs());
+    this.#written = undefined;
+    if (text === NOTHING) await rm(this.#path, { force: true });
+    else if (isChanged) await replaceFile(this.#path, text, { mode: 0o600 });
+    else await utimes(this.#path, now, now);
+    this.#written = text;
   }
 
-  #fail({ message }: Error): void {
-    this.#text = undefined;
-    this.#logger.warn("the file of the outage is unusable", { reason: message });
+  #warn({ message }: Error): undefined {
+    this.#parts.logger.warn("the file of the outage is unusable", { reason: message });
   }
 }

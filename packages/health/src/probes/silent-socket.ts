@@ -29,9 +29,9 @@ export function silentSocket(address: string): Socket {
   return new net.Socket({ handle });
 }
 
-/** Whether a program can have seen the connection of a {@link silentSocket} that was reset this many milliseconds after its start. */
-export function canBeSeen(elapsedMs: number): boolean {
-  return elapsedMs >= HELD_MS || loadedDelayAck() === null;
+/** Whether a program can have seen the connection of a {@link silentSocket} whose reset can be late by this many milliseconds. */
+export function canBeSeen(lateMs: number): boolean {
+  return lateMs >= HELD_MS || loadedDelayAck() === null;
 }
 
 function loadedDelayAck(): DelayAck | null {

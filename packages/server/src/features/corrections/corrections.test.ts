@@ -240,9 +240,9 @@ describe.each([
 ])("$name", ({ port, checks }) => {
   const HOUR_MS = 3_600_000;
 
-  function inOutage(connectMs: number): Node {
+  function inOutage(times: { connectMs: number } | { pauseMs: number }): Node {
     const node = new Node(serviceAt([80, port], (one) => (one === port ? { checks } : {})));
-    node.connectMs = connectMs;
+    Object.assign(node, times);
     node.ask();
     return node;
   }
@@ -252,26 +252,26 @@ describe.each([
   test.runIf(process.platform === "linux").each([
     ["its program dies", REFUSED],
     ["its machine is lost", SILENT],
-  ])("leaves within a period if %s late in an outage, and returns", async (_how, result) => {
-    const node = inOutage(0);
-    await node.pass(HOUR_MS / 4, 100);
+  ])("leaves within a period if %s late in an outage, also far away, and returns", async (_how, result) => {
+    const node = inOutage({ connectMs: 300 });
+    await node.pass(HOUR_MS / 4);
     node.results.set(port, result);
-    await node.pass(5_500, 100);
+    await node.pass(6_500);
     expect(node.ask()).toEqual([80]);
     node.results.clear();
-    await node.pass(5_500, 100);
+    await node.pass(6_500);
     expect(node.ask()).toEqual([80, port]);
   });
 
   test("gets only a few connections that it can see, and other programs get all", async () => {
-    const node = inOutage(200);
+    const node = inOutage({ pauseMs: 200 });
     await node.pass(HOUR_MS);
     expect(countOf(node, port)).toBe(10);
     expect(countOf(node, 80)).toBeGreaterThan(600);
   });
 
-  test("gets all connections while it is down, however long they take", async () => {
-    const node = inOutage(1_200);
+  test("gets all connections while it is down, also from a busy node", async () => {
+    const node = inOutage({ pauseMs: 200 });
     node.results.set(port, SILENT);
     await node.pass(HOUR_MS);
     node.results.clear();
@@ -282,7 +282,7 @@ describe.each([
   test("is spared also if another instance has its address", async () => {
     const instances = [[], checks].map((own, at) => ({ id: `i${at}`, host: "192.0.2.1", port, checks: own }));
     const node = new Node(serviceOf({ name: "web", instances }, { health: "passing" }));
-    node.connectMs = 200;
+    node.pauseMs = 200;
     node.ask();
     await node.pass(HOUR_MS);
     expect(countOf(node, port)).toBe(10);

@@ -52,6 +52,7 @@ export class Corrections {
   /** The `modifyIndex` of the last corrected service. It is negative, so that it never equals that of a stored service. */
   #lastIndex = 0;
   #logged = { report: NO_CORRECTIONS, atMs: 0 };
+  #savedChangeCount = 0;
   #isStopped = false;
 
   constructor(parts: CorrectionsParts) {
@@ -171,15 +172,18 @@ export class Corrections {
   /** A client node without any server shows its status only to its own token. Its log still has the report. */
   #record(): void {
     const atMs = this.#parts.clock.nowMs();
-    if (atMs - this.#logged.atMs < RECORD_MS) return;
-    this.#save();
+    const isDue = atMs - this.#logged.atMs >= RECORD_MS;
+    if (isDue || this.#outage?.changeCount !== this.#savedChangeCount) this.#save();
+    if (!isDue) return;
     const report = this.report() ?? NO_CORRECTIONS;
     if (!isDeepStrictEqual(report, this.#logged.report)) this.#parts.logger.info("corrected answers", { ...report });
     this.#logged = { report, atMs };
   }
 
   #save(): void {
-    if (this.#outage !== undefined) this.#parts.outageStore?.save(this.#outage.toSave());
+    if (this.#outage === undefined) return;
+    this.#savedChangeCount = this.#outage.changeCount;
+    this.#parts.outageStore?.save(this.#outage.toSave());
   }
 
   #forgetOldNames(): void {

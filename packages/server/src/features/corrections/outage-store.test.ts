@@ -21,7 +21,7 @@ describe("when a node restarts in an outage", () => {
   test.each([
     { end: "stop", ms: 16_000, isFresh: true },
     { end: "stop", ms: 16_000, isFresh: false },
-    { end: "crash", ms: 21_000, isFresh: true },
+    { end: "crash", ms: 16_000, isFresh: true },
   ])("its first answer after a $end is right (up to date: $isFresh)", async ({ end, ms, isFresh }) => {
     const old = await withClosedPort(ms);
     if (end === "stop") old.corrections.stop();
@@ -40,10 +40,10 @@ describe("when a node restarts in an outage", () => {
     expect([node.ask(), node.saved]).toEqual([[1, 2], undefined]);
   });
 
-  test("an instance that is back returns within a period, also if nobody has asked yet", async () => {
+  test("an instance that is back returns at once in a small fleet, also if nobody has asked yet", async () => {
     const node = after(await withClosedPort(21_000));
     node.results.clear();
-    await node.pass(5_500);
+    await node.pass(500);
     expect(node.ask()).toEqual([1, 2]);
   });
 

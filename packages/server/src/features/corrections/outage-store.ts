@@ -19,6 +19,6 @@ export interface SavedOutage {
 export interface OutageStore {
   /** Undefined unless the last process has ended in an outage in which some port was closed. */
   readonly saved: SavedOutage | undefined;
-  /** Replaces what is saved, without waiting for the disk. It is also called when nothing has changed. */
+  /** Replaces what is saved, without waiting for the disk. It is also called every ten seconds while nothing changes. */
   save(outage: SavedOutage | undefined): void;
 }

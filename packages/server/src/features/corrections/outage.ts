@@ -58,6 +58,11 @@ export class Outage {
     return this.#upToDateSinceMs;
   }
 
+  /** How often the state of a port has changed. */
+  get changeCount(): number {
+    return this.#ports.changeCount;
+  }
+
   /** A node that is up to date goes on with its connections, but adds no port, and has only the {@link keptCorrections}. */
   setUpToDate(isUpToDate: boolean): void {
     this.#upToDateSinceMs = isUpToDate ? this.#parts.clock.nowMs() : undefined;

@@ -4,6 +4,7 @@ import type { Clock, Rng, Timer } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
 import { PacedQueue } from "../health/paced-queue.ts";
 import type { PortState } from "./correct.ts";
+import { measurePauses } from "./pause-meter.ts";
 
 /** The shortest time between two connections of one node to one port, in milliseconds. */
 const PERIOD_MS_MIN = 5_000;
@@ -48,6 +49,7 @@ export class PortWatch {
   /** The ports whose last connection was refused, or got no answer. */
   readonly #failed = new Set<Port>();
   readonly #queue: PacedQueue;
+  #changeCount = 0;
 
   constructor(parts: PortWatchParts) {
     this.#parts = parts;
@@ -56,6 +58,11 @@ export class PortWatch {
 
   get hasFailures(): boolean {
     return this.#failed.size > 0;
+  }
+
+  /** How often the state of a port has changed. */
+  get changeCount(): number {
+    return this.#changeCount;
   }
 
   /** Undefined before the first result, and for an address that checks may not use. */
@@ -69,14 +76,14 @@ export class PortWatch {
    */
   add(near: readonly Address[], far: readonly Address[]): void {
     const before = this.#ports.size;
-    for (const address of near) this.#add(address, 0);
+    for (const address of near) this.#add(address, this.#periodMs);
     const waitMs = ((this.#ports.size - before) * 1_000) / CONNECTIONS_PER_SECOND;
-    for (const address of far) this.#add(address, waitMs);
+    for (const address of far) this.#add(address, this.#periodMs, waitMs);
   }
 
-  /** Adds a port whose state an earlier process has found. */
+  /** Adds a port whose state an earlier process has found. That may be outdated, so the port is tried as soon as the fleet allows. */
   restore(address: Address, state: PortState): void {
-    this.#add(address, 0);
+    this.#add(address, this.#fleetPeriodMs);
     const port = this.#ports.get(writtenAddress(address.host, address.port));
     if (port !== undefined) this.#setState(port, state);
   }
@@ -88,19 +95,24 @@ export class PortWatch {
   }
 
   get #periodMs(): number {
-    return Math.max(PERIOD_MS_MIN, this.#parts.machineCount() * PERIOD_MS_PER_MACHINE);
+    return Math.max(PERIOD_MS_MIN, this.#fleetPeriodMs);
   }
 
-  #add(address: Address, waitMs: number): void {
+  get #fleetPeriodMs(): number {
+    return this.#parts.machineCount() * PERIOD_MS_PER_MACHINE;
+  }
+
+  #add(address: Address, spreadMs: number, waitMs = 0): void {
     const key = writtenAddress(address.host, address.port);
     const known = this.#ports.get(key);
     if (known !== undefined && address.countsConnections) known.address = address;
     if (known !== undefined || this.#ports.size >= PORTS_MAX) return;
-    const timer = this.#plan(key, waitMs + this.#parts.rng.next() * this.#periodMs);
+    const timer = this.#plan(key, waitMs + this.#parts.rng.next() * spreadMs);
     this.#ports.set(key, { address, state: undefined, seenCount: 0, timer });
   }
 
   #setState(port: Port, state: PortState | undefined): void {
+    if (port.state !== state) this.#changeCount++;
     port.state = state;
     if (state === "closed") this.#failed.add(port);
     else this.#failed.delete(port);
@@ -114,12 +126,13 @@ export class PortWatch {
     const port = this.#ports.get(key);
     if (port === undefined) return false;
     const { connect, clock } = this.#parts;
-    const startMs = clock.nowMs();
+    const longestPause = port.address.countsConnections ? measurePauses(clock) : undefined;
     port.timer = this.#plan(key, this.#periodMs);
     void connect(port.address).then((result) => {
+      const pauseMs = longestPause?.();
       if (this.#ports.get(key) !== port) return;
       this.#setState(port, stateAfter(result) ?? port.state);
-      if (!result.ok || !port.address.countsConnections || !canBeSeen(clock.nowMs() - startMs)) return;
+      if (!result.ok || pauseMs === undefined || !canBeSeen(pauseMs)) return;
       port.timer.cancel();
       port.timer = this.#plan(key, this.#periodMs * 2 ** port.seenCount++);
     });

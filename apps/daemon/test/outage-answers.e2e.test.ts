@@ -44,14 +44,28 @@ test.runIf(canRun)(
       acceptedCount: 0,
     };
     const back = { ...corrected, isStale: false, corrections: { ...corrected.corrections, isUpToDate: true } };
+    const started = { started: ["192.0.2.1"] };
     const refusal = expect.stringMatching(/only to its own token.*"corrected answers"/);
     const withoutServers = {
       library: ["192.0.2.1"],
+      ...started,
       corrections: corrected.corrections,
       callers: [],
       refusals: [refusal, refusal],
     };
-    expect(findings).toEqual([usual, usual, corrected, corrected, back, back, usual, usual, withoutServers]);
+    expect(findings).toEqual([
+      usual,
+      usual,
+      corrected,
+      corrected,
+      started,
+      started,
+      back,
+      back,
+      usual,
+      usual,
+      withoutServers,
+    ]);
   },
 );
 

@@ -17,6 +17,11 @@ await reportAt(2, [server, client]);
 await other.node.stop();
 dying!.close();
 await reportAt(1, [server, client]);
+for (const { node } of [server, client]) {
+  const started = connect({ urls: node.url, onError: () => undefined });
+  console.log(JSON.stringify({ started: await hostsOf(started) }));
+  await started.close();
+}
 const returned = await startNode(1, { MinNode: 2 });
 // A library that has this change is up to date, and so is its node.
 await until(async () => (await putService(server.node.url, { weight: 7 })).ok);
@@ -51,5 +56,6 @@ const refusalOf = ({ secret }: { secret: string }) =>
     .status()
     .catch((error: Error) => error.message);
 const refusals = await Promise.all([shop, unseen].map(refusalOf));
-console.log(JSON.stringify({ library: await hostsOf(library), corrections, callers, refusals }));
+const started = await hostsOf(clientWith(shop.secret));
+console.log(JSON.stringify({ library: await hostsOf(library), started, corrections, callers, refusals }));
 process.exit(0);

@@ -52,6 +52,40 @@ test("choices follow the node's corrections, also out of the zone, until the nod
   expect([picked(), service.correctionsCount]).toEqual(["ab", lastCount]);
 });
 
+test("a process that starts in an outage gets the corrected instances from its node, and later those of the watch", async () => {
+  const service = new FakeService();
+  for (const id of "abcx") await service.set(id, { zone: id === "x" ? "west" : "east" });
+  Object.assign(service, { failure: NO_LEADER, hasStaleState: true, preferredZone: "east" });
+  service.corrections = [{ id: "a", definedIndex: 1, health: "unreachable" }];
+  const starting = service.connect().balancer("orders");
+  await service.wake();
+  for (let second = 0; second < 3; second++) await service.pass(1_000);
+  const balancer = await starting;
+  const ids = (): string => balancer.instances.map(({ id }) => id).join("");
+  expect([ids(), balancer.pick().id]).toEqual(["bc", expect.stringMatching(/[bc]/)]);
+  for (let second = 0; second < 20; second++) await service.pass(1_000);
+  expect([ids(), service.stateCount]).toEqual(["bc", 1]);
+
+  await service.remove("b");
+  await service.remove("x");
+  service.failure = undefined;
+  while (service.waitingCount === 0) await service.pass(1_000);
+  expect(ids()).toBe("c");
+});
+
+test("a process with several nodes takes stale instances only when its watch has had the time for all of them", async () => {
+  const service = new FakeService();
+  await service.set("a");
+  Object.assign(service, { failure: "silent", hasStaleState: true });
+  const client = service.connect({ urls: ["http://127.0.0.1:1", "http://127.0.0.1:2"], timeoutMs: 10_000 });
+  const starting = client.balancer("orders");
+  await service.wake();
+  for (let second = 0; second < 5; second++) await service.pass(1_000);
+  expect(service.correctionsCount).toBe(0);
+  for (let second = 0; second < 4; second++) await service.pass(1_000);
+  expect((await starting).pick().id).toBe("a");
+});
+
 test("corrections never empty a choice, end a drain, or apply to another registration", async () => {
   const { service, pass, correct, picked } = await start();
   await service.set("x", { zone: "west", mode: "draining" });

@@ -29,6 +29,8 @@ export class FakeService {
   correctionsCount = 0;
   /** Makes the questions for corrections fail, as while the node restarts. */
   isRestarting = false;
+  /** Whether the node has the service, and names its zone, although its watches fail. */
+  hasStaleState = false;
   #logId = 1;
   /** The history begins after this log id. */
   #oldest = 1;
@@ -111,10 +113,16 @@ export class FakeService {
     if (pathname.endsWith("/corrections")) {
       this.correctionsCount++;
       if (this.isRestarting) throw new TypeError("fetch failed");
-      if (this.corrections !== undefined) return Response.json({ items: this.corrections }, { headers: NODE_HEADERS });
+      const isStale = this.failure !== undefined && searchParams.get("events") === "true";
+      const reply = {
+        items: this.corrections,
+        ...(isStale && this.hasStaleState && { events: this.#current(true).events }),
+      };
+      if (this.corrections !== undefined) return Response.json(reply, { headers: NODE_HEADERS });
       return Response.json({ status: 404, code: "DISTER_ERR_ROUTE", detail: "no such route" }, { status: 404 });
     }
-    if (typeof this.failure === "object") {
+    const isStillLive = this.hasStaleState && pathname.endsWith("/live");
+    if (typeof this.failure === "object" && !isStillLive) {
       const { status, code } = this.failure;
       return Response.json({ status, code, detail: `error ${code}` }, { status });
     }

@@ -5,7 +5,7 @@ import type { Scope } from "../connection/tasks.ts";
 
 /** How up to date this process's view of a service is. */
 export interface CallerPosition {
-  /** The log id of the state from which the process chooses instances; 0 before the first state has arrived. */
+  /** The log id of the state from which the process chooses instances; 0 until the watch has delivered one. */
   readonly logId: LogId;
   /** The ids of the instances that have been taken out of use as of `logId`, but still have open requests from this process. */
   readonly busy: readonly string[];

@@ -1,6 +1,6 @@
 import { isHealthy, usability } from "@dister/model/services";
 import { PROGRESS_MS } from "@dister/model/watches";
-import type { OperationReply } from "@dister/types/internal";
+import type { OperationReply, WatchEvent } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
 import { isRetryable } from "../connection/tasks.ts";
@@ -10,6 +10,8 @@ export type Correction = OperationReply<"balance.corrections">["items"][number];
 
 /** A watch that has reported no progress for this many milliseconds is stale. Only a node that is up to date reports progress. */
 const SILENCE_MS = PROGRESS_MS + 2_000;
+/** The same for a watch that has not delivered anything yet. It cannot start without a leader. */
+const START_MS = 1_000;
 /** The pause between two questions, and the time limit of one, in milliseconds. */
 const PAUSE_MS = 1_000;
 const ASK_MS = 2_000;
@@ -19,22 +21,23 @@ const REFUSED_MS = 30_000;
 const REPLY_MS = 2 * (PAUSE_MS + ASK_MS);
 
 interface CorrectedTable {
-  /** Receives all corrections of the service, which replace the earlier ones. */
-  readonly apply: (corrections: readonly Correction[]) => void;
+  readonly isLoading: () => boolean;
+  /** Receives all corrections of the service, which replace the earlier ones. A table that is loading can also get the service itself. */
+  readonly apply: (corrections: readonly Correction[], events: readonly WatchEvent[] | undefined) => void;
   /** Whether the watch has delivered an instance as healthy. */
   readonly isInUse: (id: string) => boolean;
 }
 
 /**
  * Asks the node for its corrections of a service while the watch of that service is stale, and after that for as long as the node
- * still takes an instance out. Otherwise it sends nothing.
+ * still takes an instance out. If the watch cannot start, it also asks for the instances. Otherwise it sends nothing.
  */
 export class NodeCorrections {
   readonly #core: Core;
   readonly #name: string;
   readonly #table: CorrectedTable;
-  /** When the watch last delivered a state; undefined before the first. */
-  #heardMs: number | undefined;
+  /** When the watch will count as stale, unless it delivers a state. */
+  #staleAtMs: number;
   /** When the node last replied, or the watch came back. A node that restarts gives no reply until then. */
   #repliedMs = 0;
   #corrections: readonly Correction[] = [];
@@ -43,13 +46,16 @@ export class NodeCorrections {
     this.#core = core;
     this.#name = name;
     this.#table = table;
+    // The first node may be the only one that is cut off, so the watch gets the time to try all others.
+    const { urls, timeoutMs } = core.settings;
+    this.#staleAtMs = core.platform.clock.nowMs() + START_MS + timeoutMs * (1 - 1 / urls.length);
   }
 
   /** Call it whenever the table has taken a state from the watch. @returns the corrections that still hold. */
   heardFromWatch(): readonly Correction[] {
     const nowMs = this.#core.platform.clock.nowMs();
-    if (this.#silentMs >= SILENCE_MS) this.#repliedMs = nowMs;
-    this.#heardMs = nowMs;
+    if (this.#isStale) this.#repliedMs = nowMs;
+    this.#staleAtMs = nowMs + SILENCE_MS;
     this.#corrections = nowMs - this.#repliedMs < REPLY_MS ? this.#kept(this.#corrections) : [];
     return this.#corrections;
   }
@@ -57,23 +63,27 @@ export class NodeCorrections {
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#core.platform;
     while (!signal.aborted) {
-      const waitMs = this.#corrections.length > 0 ? 0 : SILENCE_MS - this.#silentMs;
+      const waitMs = this.#corrections.length > 0 ? 0 : this.#staleAtMs - clock.nowMs();
       await sleep(clock, waitMs > 0 ? waitMs : await this.#ask(signal), signal);
     }
   }
 
-  get #silentMs(): number {
-    return this.#heardMs === undefined ? 0 : this.#core.platform.clock.nowMs() - this.#heardMs;
+  get #isStale(): boolean {
+    return this.#core.platform.clock.nowMs() >= this.#staleAtMs;
   }
 
   /** Returns the pause before the next question. Without a reply, the last corrections stay, as they are newer than the watch. */
   async #ask(signal: AbortSignal): Promise<number> {
-    const input = { query: { name: this.#name }, retries: 0, isBackground: true, isAside: true };
+    const query = { name: this.#name, events: this.#table.isLoading() };
+    const input = { query, retries: 0, isBackground: true, isAside: true };
     try {
-      const { items } = await this.#core.caller.call("balance.corrections", input, { signal, timeoutMs: ASK_MS });
+      const { items, events } = await this.#core.caller.call("balance.corrections", input, {
+        signal,
+        timeoutMs: ASK_MS,
+      });
       this.#repliedMs = this.#core.platform.clock.nowMs();
-      this.#corrections = this.#silentMs < SILENCE_MS ? this.#kept(items) : items;
-      this.#table.apply(this.#corrections);
+      this.#corrections = this.#isStale ? items : this.#kept(items);
+      this.#table.apply(this.#corrections, this.#table.isLoading() ? events : undefined);
       return PAUSE_MS;
     } catch (error) {
       return isRetryable(error) ? PAUSE_MS : REFUSED_MS;

@@ -43,7 +43,8 @@ export class NodeZone {
     const { caller } = this.#core;
     this.#isFollowing = true;
     caller.stateListeners.add((state) => this.#askIfConnected(state));
-    this.#askIfConnected(caller.state);
+    // A process that starts in an outage has its instances from a node to which it does not count as connected.
+    this.#askOwnNode();
   }
 
   /** Asks the node again, if the last question is old. */
@@ -54,7 +55,11 @@ export class NodeZone {
   }
 
   #askIfConnected({ status }: ConnectionState): void {
-    if (status !== "connected" || this.#core.caller.isFallingBack) return;
+    if (status === "connected") this.#askOwnNode();
+  }
+
+  #askOwnNode(): void {
+    if (this.#core.caller.isFallingBack) return;
     const isFirst = this.#askedMs === undefined;
     this.#askedMs = this.#core.platform.clock.nowMs();
     const asking = this.#ask();
@@ -66,8 +71,8 @@ export class NodeZone {
 
   async #ask(): Promise<void> {
     const { caller } = this.#core;
-    const { url } = caller.state;
-    const input = { retries: 0, isBackground: true };
+    const { url, status } = caller.state;
+    const input = { retries: 0, isBackground: true, isAside: status !== "connected" };
     // A node that fails to answer counts as disconnected, so the next connection asks again.
     const reply = await caller.call("node.live", input, { timeoutMs: ASK_MS }).catch(() => undefined);
     if (reply === undefined) return;

@@ -59,8 +59,8 @@ interface TableOwner {
 /**
  * A client's local copy of a service's instances, with the open requests from this process to each instance.
  *
- * The table is *loading* until its watch delivers the first list of instances (`#logId` is undefined). From then on it keeps its
- * instances, also during an outage, in which it follows its node's corrections.
+ * The table is *loading* until its watch delivers the first list of instances, or in an outage, until its node does. From then on it
+ * keeps its instances, also during an outage, in which it follows its node's corrections.
  * It is *closed* for good after it has been unused for a while, or when the client closes.
  */
 export class ServiceTable {
@@ -94,7 +94,8 @@ export class ServiceTable {
   #nextPosition = 0;
   #slowStartMs = 0;
   #recoveries: RecoveryTimes | undefined;
-  /** The log id up to which the instances are known. Undefined until the initial list of instances has arrived completely. */
+  #isLoading = true;
+  /** The log id up to which the instances are known. Undefined until the watch has delivered them completely. */
   #logId: LogId | undefined;
   /** The latest error of the watch, which explains why the instances are unknown. */
   #lastError: unknown;
@@ -111,8 +112,10 @@ export class ServiceTable {
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
     this.#acknowledgments = new Acknowledgments(core, name, this);
     this.#corrections = new NodeCorrections(core, name, {
-      apply: (corrections) => {
-        if (this.#correct(corrections)) this.#notify();
+      isLoading: () => this.#isLoading,
+      apply: (corrections, events) => {
+        if (events !== undefined) this.#load(events);
+        if (this.#correct(corrections) || events !== undefined) this.#notify();
       },
       isInUse: (id) => this.#isInUse(id),
     });
@@ -177,7 +180,7 @@ export class ServiceTable {
   /** @throws DisterError as {@link Chooser.pick}, also while the instances are unknown; `DISTER_ERR_CLOSED`. */
   pick(selection: Selection, key?: string): FollowedInstance {
     if (this.#isClosed) throw closedError();
-    if (this.#logId === undefined) throw this.#unknownError();
+    if (this.#isLoading) throw this.#unknownError();
     return this.#chooser(selection).pick(key);
   }
 
@@ -218,7 +221,7 @@ export class ServiceTable {
 
   #pending(): Promise<unknown> | undefined {
     if (!this.#waited.signal.aborted) return this.#whenWaited;
-    if (this.#logId === undefined || this.#isClosed) return undefined;
+    if (this.#isLoading || this.#isClosed) return undefined;
     return this.#acknowledgments.confirmed() ?? this.nodeZone.firstReply;
   }
 
@@ -249,7 +252,6 @@ export class ServiceTable {
       else this.#apply(changes);
       this.#correct(this.#corrections.heardFromWatch());
       this.#logId = logId;
-      this.#waited.abort();
       if (wasCorrected || changes?.length !== 0) this.#notify();
       this.nodeZone.refresh();
       this.#acknowledgments.changed();
@@ -264,6 +266,8 @@ export class ServiceTable {
     this.#setSlowStart(events.find((event) => event.type === "settings")?.settings?.slowStartMs ?? 0);
     this.#recoveries?.update(instances);
     this.#startRecoveries();
+    this.#isLoading = false;
+    this.#waited.abort();
   }
 
   #apply(events: readonly WatchEvent[]): void {

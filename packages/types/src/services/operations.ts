@@ -191,8 +191,9 @@ export const SERVICE_OPERATIONS = {
   "balance.corrections": operation({
     ...readsNamed,
     summary: "Returns the instances whose health this node corrects in an outage",
-    query: z.strictObject({ name }),
+    query: z.strictObject({ name, events: booleanText.describe("Adds `events` if the state of the node is stale.") }),
     reply: z.object({
+      events: listOf(z.any()).exactOptional().describe("The events with which a watch of the service starts."),
       items: listOf(
         z
           .object({ id: z.string(), definedIndex: z.int(), health: z.enum(HEALTH_STATES) })

@@ -92,7 +92,7 @@ export class LostZone {
 
     // In a large fleet, a node connects less often.
     const slowerMs = Math.max(0, ...this.#survivors.map(({ furtherCount }) => 40 * (furtherCount + 10) - 5_000));
-    const cutMs = LIMITS_MS.zone + LIMITS_MS.death + 2 * slowerMs + 1_000;
+    const cutMs = LIMITS_MS.zone + LIMITS_MS.death + 2 * slowerMs + 4_000;
     this.#isCut = true;
     const heals = minority.map((server) => cluster.disturb(server));
     const cuts = Promise.all(this.#survivors.map((machine) => machine.cut(cutMs, majority)));
@@ -103,7 +103,9 @@ export class LostZone {
     this.#dead.add(HOSTS.dying);
     home.listening.delete(PORT);
     await this.#sleep(LIMITS_MS.death + slowerMs);
-    await this.#expect("lost-zones", askers, without([...lost, HOSTS.dying, home.address]));
+    const absent = [...lost, HOSTS.dying, home.address];
+    await this.#expect("lost-zones", askers, without(absent));
+    await this.#expect("lost-zones", this.#survivors.map(newProcessOn), () => ({ present: [HOSTS.lasting], absent }));
 
     if (this.#world.simulation.random("restart in an outage").chance(0.5)) await Promise.all(minority.map(restart));
     await cuts;
@@ -157,6 +159,14 @@ export class LostZone {
 async function restart(server: Server): Promise<void> {
   await server.stop();
   await server.start();
+}
+
+function newProcessOn(machine: AgentMachine): Asker {
+  const ask = async (): Promise<string[]> => {
+    using balancer = await machine.startProgram("newcomer").client.balancer(SERVICE);
+    return balancer.instances.map(({ host }) => host!);
+  };
+  return { name: `a new process on ${machine.name}`, ask: () => ask().catch(noInstance) };
 }
 
 function askersOn(machine: AgentMachine): Asker[] {

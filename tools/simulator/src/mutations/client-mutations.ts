@@ -126,8 +126,8 @@ const BUGS: readonly ClientMutation[] = [
     rule: "last-instances",
     workload: "services",
     file: "services/service-table.ts",
-    find: "if (this.#logId === undefined) throw",
-    replace: 'if (this.#logId === undefined || this.#core.caller.state.status !== "connected") throw',
+    find: "if (this.#isLoading) throw",
+    replace: 'if (this.#isLoading || this.#core.caller.state.status !== "connected") throw',
   },
   {
     name: "expired-instances-dropped",

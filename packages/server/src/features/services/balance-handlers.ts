@@ -6,6 +6,7 @@ import type { BalanceExplanation, Caller, OperationInput } from "@dister/types/i
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { CallerZones } from "../../dispatch/caller-zones.ts";
+import { serviceEvents } from "../watches/watch-events.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
 import { foundService, type ServiceReads } from "./service-reads.ts";
 
@@ -49,12 +50,15 @@ export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
       choose(query, call, (balancer) => ({ items: balancer.pickMany(query.count, query.key).map(viewInstance) })),
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
-    "balance.corrections": async ({ query: { name } }, call) => {
+    "balance.corrections": async ({ query: { name, events } }, call) => {
       const answer = await reads.service(name, "local", call);
       call.accept(answer);
       const stored = foundService(name, answer);
       const changed = corrections.corrected(stored).instances.filter((one, at) => one !== stored.instances[at]);
-      return { items: changed.map(({ id, definedIndex, health }) => ({ id, definedIndex, health })) };
+      const items = changed.map(({ id, definedIndex, health }) => ({ id, definedIndex, health }));
+      if (!events || !answer.metadata?.stale) return { items };
+      const watch = { target: { type: "service", name }, previous: false } as const;
+      return { items, events: serviceEvents(stored, answer.logId, watch) };
     },
   };
 }

@@ -69,7 +69,7 @@ const FACTORIES: Record<string, Factory> = {
 /** The options that only dister itself sets, by package. A README need not list them. */
 const INTERNAL: Record<string, string[]> = {
   health: ["isTrusted"],
-  server: ["host", "defer", "createApi", "isInvited", "applicationRules", "serviceMetrics"],
+  server: ["host", "defer", "outageStore", "createApi", "isInvited", "applicationRules", "serviceMetrics"],
   store: ["authorization", "fingerprint"],
 };
 

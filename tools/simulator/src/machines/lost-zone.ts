@@ -105,7 +105,9 @@ export class LostZone {
     await this.#sleep(LIMITS_MS.death + slowerMs);
     const absent = [...lost, HOSTS.dying, home.address];
     await this.#expect("lost-zones", askers, without(absent));
-    await this.#expect("lost-zones", this.#survivors.map(newProcessOn), () => ({ present: [HOSTS.lasting], absent }));
+    const balanceOn = (at: number): number =>
+      askers.findIndex(({ name }) => name === `/balance on ${this.#survivors[at]!.name}`);
+    await this.#expect("lost-zones", this.#survivors.map(newProcessOn), (at) => without(absent)(balanceOn(at)));
 
     if (this.#world.simulation.random("restart in an outage").chance(0.5)) await Promise.all(minority.map(restart));
     await cuts;

@@ -169,7 +169,7 @@ export class Corrections {
     this.#logged = { report: NO_CORRECTIONS, atMs: this.#parts.clock.nowMs() };
   }
 
-  /** A client node without any server shows its status only to its own token. Its log still has the report. */
+  /** Saves the outage, and logs its corrections, because a client node without any server shows its status only to its own token. */
   #record(): void {
     const atMs = this.#parts.clock.nowMs();
     const isDue = atMs - this.#logged.atMs >= RECORD_MS;

@@ -130,7 +130,12 @@ export class Outage {
 
   #triedInstances(service: string): SavedInstance[] {
     const stale = (this.#staleInstances.get(service) ?? []).flatMap((instance) =>
-      watchedAddress(instance).map((address) => ({ ...instance, address })),
+      watchedAddress(instance).map((address) => ({
+        id: instance.id,
+        sinceMs: instance.sinceMs,
+        lease: instance.lease,
+        address,
+      })),
     );
     const tried = new Map<string, SavedInstance>();
     for (const { id, sinceMs, lease, address } of [...(this.#restored.get(service) ?? []), ...stale]) {

@@ -76,9 +76,10 @@ export class PortWatch {
    */
   add(near: readonly Address[], far: readonly Address[]): void {
     const before = this.#ports.size;
-    for (const address of near) this.#add(address, this.#periodMs);
+    const periodMs = this.#periodMs;
+    for (const address of near) this.#add(address, periodMs);
     const waitMs = ((this.#ports.size - before) * 1_000) / CONNECTIONS_PER_SECOND;
-    for (const address of far) this.#add(address, this.#periodMs, waitMs);
+    for (const address of far) this.#add(address, periodMs, waitMs);
   }
 
   /** Adds a port whose state an earlier process has found. That may be outdated, so the port is tried as soon as the fleet allows. */

@@ -19,8 +19,9 @@ test("after a purge, no file of a server has the value, whether it runs on, rest
   await client.kv.set("kept", "value");
   // Most pages of a large value stay in the database after its deletion.
   await client.kv.set("password", MARKER.repeat(2_000));
-  await roll(cluster, [1, 2], PRESENT);
+  // A member writes to its database at a stop, and only what it has applied by then.
   await stateHashes(cluster, [...SERVERS, 3]);
+  await roll(cluster, [1, 2], PRESENT);
   await cluster.kill(3, "SIGTERM");
   for (const file of [/node1.*dlog/, /node2.*state\.db/, /node4.*state\.db/]) {
     expect(filesWithMarker(cluster).join("\n")).toMatch(file);

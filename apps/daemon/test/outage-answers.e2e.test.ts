@@ -62,6 +62,8 @@ test.runIf(canRun)(
       started,
       back,
       back,
+      started,
+      started,
       usual,
       usual,
       withoutServers,

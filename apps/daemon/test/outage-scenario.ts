@@ -11,17 +11,20 @@ const [server, other, client] = await Promise.all([
   startNode(2, { Role: "client" }),
 ]);
 
+async function reportNewProcesses(): Promise<void> {
+  for (const { node } of [server, client]) {
+    await using started = connect({ urls: node.url, onError: () => undefined });
+    console.log(JSON.stringify({ started: await hostsOf(started) }));
+  }
+}
+
 await until(async () => [server, other, client].every(({ node }) => node.node.notReady === undefined));
 await putService(server.node.url);
 await reportAt(2, [server, client]);
 await other.node.stop();
 dying!.close();
 await reportAt(1, [server, client]);
-for (const { node } of [server, client]) {
-  const started = connect({ urls: node.url, onError: () => undefined });
-  console.log(JSON.stringify({ started: await hostsOf(started) }));
-  await started.close();
-}
+await reportNewProcesses();
 const returned = await startNode(1, { MinNode: 2 });
 // A library that has this change is up to date, and so is its node.
 await until(async () => (await putService(server.node.url, { weight: 7 })).ok);
@@ -30,6 +33,7 @@ for (const { library, answers, report } of [server, client]) {
   await until(async () => balancer.instances[0]?.weight === 7 && !(await answers()).isStale);
   await report();
 }
+await reportNewProcesses();
 await reportAt(2, [server, client]);
 
 // With tokens, a client node loses all servers. Only a library has used the service there.

@@ -73,6 +73,27 @@ test("a process that starts in an outage gets the corrected instances from its n
   expect(ids()).toBe("c");
 });
 
+test("a process that starts just after an outage has its node's corrections from its first choice, and until they end", async () => {
+  const service = new FakeService();
+  for (const id of "abc") await service.set(id);
+  const closed = (id: string) => ({ id, definedIndex: 1, health: "unreachable" });
+  Object.assign(service, { isCorrecting: true, corrections: [closed("a")] });
+  const balancer = await service.connect().balancer("orders");
+  const lists = [balancer.instances.map(({ id }) => id).join("")];
+  balancer.onChange((instances) => void lists.push(instances.map(({ id }) => id).join("")));
+  for (const corrections of [[], [], [closed("b")], []]) {
+    service.corrections = corrections;
+    await service.pass(1_000);
+  }
+  expect(lists).toEqual(["bc", "abc", "ac", "abc"]);
+
+  service.isCorrecting = false;
+  await service.pass(1_000);
+  const count = service.correctionsCount;
+  await service.pass(60_000);
+  expect(service.correctionsCount).toBe(count);
+});
+
 test("a process with several nodes takes stale instances only when its watch has had the time for all of them", async () => {
   const service = new FakeService();
   await service.set("a");

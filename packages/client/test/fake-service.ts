@@ -27,6 +27,8 @@ export class FakeService {
   /** The node's corrections, and how often it was asked for them. A node of 0.6.0 has none. */
   corrections: { id: string; definedIndex: number; health: string }[] | undefined = [];
   correctionsCount = 0;
+  /** Whether the node says in its replies that it corrects its answers. */
+  isCorrecting = false;
   /** Makes the questions for corrections fail, as while the node restarts. */
   isRestarting = false;
   /** Whether the node has the service, and names its zone, although its watches fail. */
@@ -110,12 +112,14 @@ export class FakeService {
     const waits = Number(searchParams.get("waitMs")) > 0 && (!isWatch || from === this.#logId);
     if (waits) await this.#wait(init!.signal!, isWatch);
     while (this.failure === "silent" && isWatch) await this.#wait(init!.signal!, true);
+    const correcting = this.isCorrecting ? { isCorrecting: true } : {};
     if (pathname.endsWith("/corrections")) {
       this.correctionsCount++;
       if (this.isRestarting) throw new TypeError("fetch failed");
       const isStale = this.failure !== undefined && searchParams.get("events") === "true";
       const reply = {
         items: this.corrections,
+        ...correcting,
         ...(isStale && this.hasStaleState && { events: this.#current(true).events }),
       };
       if (this.corrections !== undefined) return Response.json(reply, { headers: NODE_HEADERS });
@@ -131,7 +135,11 @@ export class FakeService {
       return Response.json({ live: true, preferredZone: this.preferredZone }, { headers: NODE_HEADERS });
     }
     const isOwn = searchParams.get("service") === this.name;
-    const data = !isWatch ? {} : pathname.endsWith("/state") ? this.#current(isOwn) : this.#changes(from, isOwn);
+    const data = !isWatch
+      ? correcting
+      : pathname.endsWith("/state")
+        ? this.#current(isOwn)
+        : this.#changes(from, isOwn);
     return Response.json({ ...data, logId: this.#logId, cluster: CLUSTER }, { headers: NODE_HEADERS });
   };
 

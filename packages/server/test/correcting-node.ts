@@ -65,6 +65,7 @@ export class Node {
       rng: new SeededRng(seed),
       logger: { ...NO_LOGGER, info: (_message, fields) => void this.logged.push(fields) },
     });
+    this.corrections.start();
   }
 
   ask(): (number | undefined)[] {

@@ -34,7 +34,8 @@ function start() {
   const caller = { call: call as Caller["call"], state: { status: "connected", url: "", error: undefined } } as const;
   const position = { logId: 10, busy: [] as string[] };
   const instances = new Set(["a"]);
-  const acknowledgments = new Acknowledgments({ settings, platform, tasks, caller }, "web", { position, instances });
+  const table = { position, instances, takeCorrections: async () => undefined };
+  const acknowledgments = new Acknowledgments({ settings, platform, tasks, caller }, "web", table);
   const task = tasks.run((signal) => acknowledgments.run(signal));
   const pass = (ms = 10): Promise<void> => clock.pass(ms, 10);
   return {

@@ -14,6 +14,8 @@ export interface CallerPosition {
 interface Table {
   readonly position: CallerPosition;
   readonly instances: { readonly size: number };
+  /** Resolves when the table has the corrections of its node, or the node has failed to send them. */
+  readonly takeCorrections: () => Promise<void>;
 }
 
 type Parts = Pick<Core, "settings" | "platform" | "tasks"> & {
@@ -122,6 +124,7 @@ export class Acknowledgments {
     const isCurrent = (): boolean =>
       reply.logId === 0 ? table.instances.size === 0 : table.position.logId >= reply.logId;
     if (!isCurrent()) await this.#until(isCurrent, signal, (ended) => sleep(platform.clock, CATCH_UP_MS, ended));
+    if (reply.isCorrecting && isCurrent()) await table.takeCorrections();
     if (!isCurrent() || confirmation !== this.#confirmation) return;
     confirmation?.abort();
     this.#confirmation = undefined;

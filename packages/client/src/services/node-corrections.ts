@@ -3,7 +3,7 @@ import { PROGRESS_MS } from "@dister/model/watches";
 import type { OperationReply, WatchEvent } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import type { Core } from "../connection/core.ts";
-import { isRetryable } from "../connection/tasks.ts";
+import { isRetryable, type Scope } from "../connection/tasks.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 
 export type Correction = OperationReply<"balance.corrections">["items"][number];
@@ -29,8 +29,8 @@ interface CorrectedTable {
 }
 
 /**
- * Asks the node for its corrections of a service while the watch of that service is stale, and after that for as long as the node
- * still takes an instance out. If the watch cannot start, it also asks for the instances. Otherwise it sends nothing.
+ * Asks the node for its corrections of a service while the watch of that service is stale, and for as long as the node
+ * says that it corrects its answers. If the watch cannot start, it also asks for the instances. Otherwise it sends nothing.
  */
 export class NodeCorrections {
   readonly #core: Core;
@@ -41,6 +41,11 @@ export class NodeCorrections {
   /** When the node last replied, or the watch came back. A node that restarts gives no reply until then. */
   #repliedMs = 0;
   #corrections: readonly Correction[] = [];
+  #isNodeCorrecting = false;
+  /** Ending it makes `run` go on at once. */
+  #pause: Scope | undefined;
+  /** The callers of `catchUp` that wait for the end of the next question. */
+  readonly #waiting: (() => void)[] = [];
 
   constructor(core: Core, name: string, table: CorrectedTable) {
     this.#core = core;
@@ -60,12 +65,28 @@ export class NodeCorrections {
     return this.#corrections;
   }
 
+  /** Call it when the node has said in another reply that it corrects its answers. Resolves when the table has the corrections. */
+  catchUp(): Promise<void> {
+    this.#isNodeCorrecting = true;
+    this.#pause?.end();
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
   async run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#core.platform;
+    const { platform, tasks } = this.#core;
     while (!signal.aborted) {
-      const waitMs = this.#corrections.length > 0 ? 0 : this.#staleAtMs - clock.nowMs();
-      await sleep(clock, waitMs > 0 ? waitMs : await this.#ask(signal), signal);
+      const isDue = this.#isNodeCorrecting || this.#corrections.length > 0 || this.#isStale;
+      const pauseMs = isDue ? await this.#ask(signal) : this.#staleAtMs - platform.clock.nowMs();
+      this.#endWaits();
+      this.#pause = tasks.scope(signal);
+      await sleep(platform.clock, pauseMs, this.#pause.signal);
+      this.#pause.end();
     }
+    this.#endWaits();
+  }
+
+  #endWaits(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
   get #isStale(): boolean {
@@ -77,15 +98,21 @@ export class NodeCorrections {
     const query = { name: this.#name, events: this.#table.isLoading() };
     const input = { query, retries: 0, isBackground: true, isAside: true };
     try {
-      const { items, events } = await this.#core.caller.call("balance.corrections", input, {
+      const {
+        items,
+        events,
+        isCorrecting = false,
+      } = await this.#core.caller.call("balance.corrections", input, {
         signal,
         timeoutMs: ASK_MS,
       });
       this.#repliedMs = this.#core.platform.clock.nowMs();
+      this.#isNodeCorrecting = isCorrecting;
       this.#corrections = this.#isStale ? items : this.#kept(items);
       this.#table.apply(this.#corrections, this.#table.isLoading() ? events : undefined);
       return PAUSE_MS;
     } catch (error) {
+      this.#isNodeCorrecting &&= isRetryable(error);
       return isRetryable(error) ? PAUSE_MS : REFUSED_MS;
     }
   }

@@ -152,6 +152,10 @@ export class ServiceTable {
     return { logId: this.#logId ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
   }
 
+  takeCorrections(): Promise<void> {
+    return this.#corrections.catchUp();
+  }
+
   acquire(): void {
     this.#userCount++;
   }

@@ -14,7 +14,7 @@ import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { Shared } from "../dispatch/shared.ts";
 import { nodeHandlers } from "../features/admin/node-handlers.ts";
 import { found, replyWithValue } from "../features/keys/handlers.ts";
-import { type BalanceParts, balanceHandlers } from "../features/services/balance-handlers.ts";
+import { type BalanceParts, balanceHandlers, correctingField } from "../features/services/balance-handlers.ts";
 import { noteFollowedService } from "../features/services/followed-service.ts";
 import { serviceReadHandlers } from "../features/services/read-handlers.ts";
 import { watchHandlers } from "../features/watches/handlers.ts";
@@ -97,9 +97,9 @@ export function clientHandlers(parts: ClientParts) {
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
     "balance.corrections": cached<"balance.corrections">(services["balance.corrections"]),
     "subscriber.acknowledge": async ({ query }, call) => {
-      const reply = await forward(call);
+      const { logId } = (await forward(call)) as OperationReply<"subscriber.acknowledge">;
       void noteFollowedService(parts, query, call);
-      return reply as OperationReply<"subscriber.acknowledge">;
+      return { logId, ...correctingField(parts.corrections) };
     },
     ...watchHandlers((call, signal) => watches.of({ secret: call.auth.caller.secret, signal })),
   };

@@ -263,6 +263,7 @@ export class ClientNode {
    */
   async start(): Promise<string> {
     if (this.#stopping) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
+    this.#corrections.start();
     const { url, port } = await this.#api.listen();
     this.#components.self.setPorts({ api: port });
     this.discovery.start();

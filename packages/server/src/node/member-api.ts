@@ -32,6 +32,7 @@ import type { LeaseRenewals } from "../features/leases/lease-renewals.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
 import { ownerHandlers } from "../features/owners/handlers.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
+import { correctingField } from "../features/services/balance-handlers.ts";
 import { noteFollowedService } from "../features/services/followed-service.ts";
 import { serviceHandlers } from "../features/services/handlers.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
@@ -112,7 +113,13 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, writes, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
-    ...subscriberHandlers({ subscribers, propagation, reads, onAcknowledge }),
+    ...subscriberHandlers({
+      subscribers,
+      propagation,
+      reads,
+      onAcknowledge,
+      correctingField: () => correctingField(corrections),
+    }),
     ...leaseHandlers({ state, reads, writes, hasStateVersion, claims, member, peers, clock }),
     ...serviceHandlers({
       ...components,

@@ -346,6 +346,7 @@ export class MemberNode {
    */
   async start(): Promise<string> {
     if (this.#stopping) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
+    this.#api.corrections.start();
     const { url, port } = await this.#api.http.listen();
     this.components.self.setPorts({ api: port });
     this.#discovery.start();

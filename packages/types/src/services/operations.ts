@@ -199,6 +199,7 @@ export const SERVICE_OPERATIONS = {
           .object({ id: z.string(), definedIndex: z.int(), health: z.enum(HEALTH_STATES) })
           .meta({ id: "CorrectedHealth" }),
       ),
+      isCorrecting: z.literal(true).exactOptional().describe("Present while the node can find further corrections."),
     }),
   }),
 };

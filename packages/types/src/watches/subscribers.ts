@@ -63,7 +63,13 @@ export const SUBSCRIBER_OPERATIONS = {
       named: internal(booleanText, "The caller follows `service` with the parameter `named`, as client nodes do."),
       leave: booleanText.describe("Drains no longer wait for this caller."),
     }),
-    reply: z.object({ logId: logId.describe("The caller has every change of the service from this log id on.") }),
+    reply: z.object({
+      logId: logId.describe("The caller has every change of the service from this log id on."),
+      isCorrecting: z
+        .literal(true)
+        .exactOptional()
+        .describe("Present while the node corrects its answers in an outage."),
+    }),
     rights: "`service:read` for the service",
     needs: ({ query }) => each("service:read", [query.service === "*" || query.named ? "" : query.service]),
     waitMs: ({ waitMs }) => waitMs,

@@ -9,11 +9,13 @@ import type { AgentMachine } from "./agent-machine.ts";
 import { noInstance, resolve } from "./programs.ts";
 
 const SERVICE = "sited";
+/** It has the same hosts, and is first asked for after the reunion. */
+const LATE_SERVICE = "late";
 const PORT = 7;
 /** Instances without an agent or a check: two in the zone that stays, and one in the zone with the majority. */
 const HOSTS = { lasting: "198.51.100.11", dying: "198.51.100.12", far: "198.51.100.13" };
 /** The times within which answers must be right, in a small fleet. */
-const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 7_000, judgment: 80_000 };
+const LIMITS_MS = { zone: 20_000, death: 10_000, reunion: 7_000, firstQuestion: 7_000, judgment: 80_000 };
 const CONNECT_MS = 1_200;
 
 type Observer = AgentMachine | Server;
@@ -78,6 +80,8 @@ export class LostZone {
     });
     home.listening.add(PORT);
     await client.services.register({ name: SERVICE, instances: [checked, ...unchecked] });
+    const late = unchecked.map((instance) => ({ ...instance, port: PORT + 1 }));
+    await client.services.register({ name: LATE_SERVICE, instances: late });
     await this.#sleep(5_000);
     const majority = cluster.servers.filter(({ zone }) => zone === this.#zone);
     const minority = cluster.servers.filter(({ zone }) => zone !== this.#zone);
@@ -90,8 +94,7 @@ export class LostZone {
       return { present: before[at]!.filter((host) => !absent.includes(host)), absent };
     };
 
-    // In a large fleet, a node connects less often.
-    const slowerMs = Math.max(0, ...this.#survivors.map(({ furtherCount }) => 40 * (furtherCount + 10) - 5_000));
+    const slowerMs = Math.max(...this.#survivors.map(slowerMsOf));
     const cutMs = LIMITS_MS.zone + LIMITS_MS.death + 2 * slowerMs + 4_000;
     this.#isCut = true;
     const heals = minority.map((server) => cluster.disturb(server));
@@ -107,7 +110,11 @@ export class LostZone {
     await this.#expect("lost-zones", askers, without(absent));
     const balanceOn = (at: number): number =>
       askers.findIndex(({ name }) => name === `/balance on ${this.#survivors[at]!.name}`);
-    await this.#expect("lost-zones", this.#survivors.map(newProcessOn), (at) => without(absent)(balanceOn(at)));
+    await this.#expect(
+      "lost-zones",
+      this.#survivors.map((machine) => newProcessOn(machine, SERVICE)),
+      (at) => without(absent)(balanceOn(at)),
+    );
 
     if (this.#world.simulation.random("restart in an outage").chance(0.5)) await Promise.all(minority.map(restart));
     await cuts;
@@ -118,9 +125,15 @@ export class LostZone {
     const hasAgain = (wanted: string) => (at: number) => {
       return { present: before[at]!.filter((host) => host === wanted), absent: [] };
     };
+    const lateQuestions = this.#survivors.map(async (machine, at) => {
+      const newcomer = newProcessOn(machine, LATE_SERVICE);
+      await newcomer.ask();
+      await this.#sleep(LIMITS_MS.firstQuestion + slowerMsOf(machine));
+      await this.#expect("reunions", [newcomer], () => without([HOSTS.dying, home.address])(balanceOn(at)));
+    });
     await this.#sleep(slowerMs);
     await this.#expect("reunions", askers, hasAgain(HOSTS.far));
-    await this.#sleep(LIMITS_MS.judgment - LIMITS_MS.reunion - slowerMs);
+    await Promise.all([this.#sleep(LIMITS_MS.judgment - LIMITS_MS.reunion - slowerMs), ...lateQuestions]);
     // The cluster cannot know that an instance without a check is dead.
     await this.#expect("reunions", askers, hasAgain(HOSTS.dying));
     this.#world.count(this.#isWholeZone ? "lost zones" : "lost majorities");
@@ -158,14 +171,19 @@ export class LostZone {
   }
 }
 
+/** In a large fleet, a node connects less often. */
+function slowerMsOf({ furtherCount }: AgentMachine): number {
+  return Math.max(0, 40 * (furtherCount + 10) - 5_000);
+}
+
 async function restart(server: Server): Promise<void> {
   await server.stop();
   await server.start();
 }
 
-function newProcessOn(machine: AgentMachine): Asker {
+function newProcessOn(machine: AgentMachine, service: string): Asker {
   const ask = async (): Promise<string[]> => {
-    using balancer = await machine.startProgram("newcomer").client.balancer(SERVICE);
+    using balancer = await machine.startProgram("newcomer").client.balancer(service);
     return balancer.instances.map(({ host }) => host!);
   };
   return { name: `a new process on ${machine.name}`, ask: () => ask().catch(noInstance) };

@@ -164,6 +164,14 @@ const BUGS: readonly PlantedBug[] = [
     replace: "const saved = undefined;",
   },
   {
+    name: "newcomer-ignores-corrections",
+    bug: "a process that starts just after an outage gets the dead instances",
+    rule: "reunions",
+    file: "client/src/services/acknowledgments.ts",
+    find: "reply.isCorrecting && isCurrent()",
+    replace: "false",
+  },
+  {
     name: "corrections-outlast-outage",
     bug: "a node keeps its corrections long after it is up to date again",
     rule: "reunions",

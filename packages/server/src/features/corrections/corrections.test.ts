@@ -43,6 +43,38 @@ test("a service that was asked for before an outage has the right first answer, 
   expect(node.ask()).toEqual([1, 2]);
 });
 
+test.each([
+  { asked: "another service", other: [{ ...serviceAt([3]), name: "other" }] },
+  { asked: "nothing", other: [] },
+])(
+  "a node that was asked for $asked in an outage corrects a service that it is first asked for after it",
+  async ({ other }) => {
+    const node = new Node(serviceAt([1, 2]));
+    node.results.set(2, SILENT);
+    node.isFresh = true;
+    const { service } = node;
+    node.service = other[0] ?? service;
+    for (const one of other) node.corrections.corrected(one);
+    for (; node.ageMs < 30_000; node.ageMs += 500) await node.pass(500);
+    Object.assign(node, { ageMs: 0, service });
+    await node.pass(3_000);
+    node.ask();
+    await node.pass(500);
+    expect([node.ask(), node.corrections.isCorrecting]).toEqual([[1], true]);
+    await node.pass(21_000);
+    expect([node.ask(), node.corrections.isCorrecting]).toEqual([[1, 2], false]);
+  },
+);
+
+test("the wait for the first leader is no outage, unless the node is asked for a service", async () => {
+  const node = new Node(serviceAt([1]));
+  await node.pass(60_000);
+  expect([node.corrections.isCorrecting, node.saved]).toEqual([false, undefined]);
+  node.ask();
+  await node.pass(500);
+  expect(node.corrections.isCorrecting).toBe(true);
+});
+
 describe("when a node with a closed port is up to date again", () => {
   async function upToDate(machineCount = 3): Promise<Node> {
     const node = new Node(serviceAt([1, 2]), { machineCount });
@@ -266,9 +298,26 @@ describe.each([
   test("gets only a few connections that it can see, and other programs get all", async () => {
     const node = inOutage({ pauseMs: 200 });
     await node.pass(HOUR_MS);
-    expect(countOf(node, port)).toBe(10);
+    expect(countOf(node, port)).toBe(30);
     expect(countOf(node, 80)).toBeGreaterThan(600);
   });
+
+  test.runIf(process.platform === "linux")(
+    "leaves within a period at a node that has stood still again and again",
+    async () => {
+      const node = inOutage({ pauseMs: 0 });
+      for (let stall = 0; stall < 15; stall++) {
+        await node.pass(60_000);
+        const count = countOf(node, port);
+        node.pauseMs = 200;
+        while (countOf(node, port) === count) await node.pass(500);
+        node.pauseMs = 0;
+      }
+      node.results.set(port, REFUSED);
+      await node.pass(6_500);
+      expect(node.ask()).toEqual([80]);
+    },
+  );
 
   test("gets all connections while it is down, also from a busy node", async () => {
     const node = inOutage({ pauseMs: 200 });
@@ -285,7 +334,7 @@ describe.each([
     node.pauseMs = 200;
     node.ask();
     await node.pass(HOUR_MS);
-    expect(countOf(node, port)).toBe(10);
+    expect(countOf(node, port)).toBe(29);
   });
 });
 

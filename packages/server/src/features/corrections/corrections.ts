@@ -34,8 +34,8 @@ interface CorrectionsParts extends OutageParts {
 /**
  * Corrects the answers of DNS and of balancing in an outage, by what the node can see itself.
  *
- * The node is *idle* (no timer) while nobody asks it for a service, *up to date* (it notes the names), in an *outage* (`#outage` is set), or
- * *stopped*. An outage begins when the state is stale, or goes on from before a restart. It lasts until the node is up to date again,
+ * The node is *up to date* (it notes the names that it is asked for), in an *outage* (`#outage` is set), or *stopped*.
+ * An outage begins when the state is stale, or goes on from before a restart. It lasts until the node is up to date again,
  * and a new leader has had the time to find the dead instances. No correction outlasts an outage.
  */
 export class Corrections {
@@ -53,7 +53,6 @@ export class Corrections {
   #lastIndex = 0;
   #logged = { report: NO_CORRECTIONS, atMs: 0 };
   #savedChangeCount = 0;
-  #isStopped = false;
 
   constructor(parts: CorrectionsParts) {
     this.#parts = parts;
@@ -63,13 +62,20 @@ export class Corrections {
     if (saved === undefined) return;
     this.#asked = new Set(saved.instances.map(({ service }) => service));
     this.#beginOutage(saved);
+  }
+
+  start(): void {
     this.#tick();
+  }
+
+  /** Whether answers can differ from the stored state, now or after the next connections. */
+  get isCorrecting(): boolean {
+    return this.#currentOutage() !== undefined;
   }
 
   /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
   corrected(stored: Service): Service {
     this.#asked.add(stored.name);
-    if (this.#timer === undefined) this.#tick();
     return this.#currentOutage()?.corrected(stored).service ?? stored;
   }
 
@@ -88,7 +94,6 @@ export class Corrections {
   }
 
   stop(): void {
-    this.#isStopped = true;
     this.#timer?.cancel();
     this.#save();
     this.#outage?.end();
@@ -99,6 +104,11 @@ export class Corrections {
   get #staleMs(): number {
     const { ageMs, clock } = this.#parts;
     return Math.min(ageMs(), clock.nowMs() - this.#startMs);
+  }
+
+  /** False while a node waits for its first leader, and nobody asks it for a service. That is no outage. */
+  get #isInUse(): boolean {
+    return this.#asked.size + this.#askedBefore.size > 0 || Number.isFinite(this.#parts.ageMs());
   }
 
   /** Ends the outage if it is over. */
@@ -147,15 +157,13 @@ export class Corrections {
   }
 
   #tick(): void {
-    if (this.#isStopped) return;
     const staleMs = this.#staleMs;
     this.#narrowOutage();
-    if (this.#currentOutage() === undefined && staleMs >= STALE_MS) this.#beginOutage();
+    if (this.#currentOutage() === undefined && staleMs >= STALE_MS && this.#isInUse) this.#beginOutage();
     if (this.#outage === undefined) this.#forgetOldNames();
     else this.#record();
     const delayMs = this.#outage === undefined ? Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs) : OUTAGE_TICK_MS;
-    const isIdle = this.#asked.size + this.#askedBefore.size === 0;
-    this.#timer = isIdle ? undefined : this.#parts.clock.setTimer(delayMs, () => this.#tick());
+    this.#timer = this.#parts.clock.setTimer(delayMs, () => this.#tick());
   }
 
   #beginOutage(saved?: SavedOutage): void {

@@ -63,6 +63,19 @@ describe("when a node restarts in an outage", () => {
     expect(node.ask()).toEqual([1]);
   });
 
+  test("it corrects a service that it is first asked for after the restart", async () => {
+    const old = new Node(service);
+    old.results.set(2, SILENT);
+    Object.assign(old, { isFresh: true, ageMs: 10_000 });
+    await old.pass(11_000);
+    old.corrections.stop();
+    const node = after(old);
+    node.isFresh = true;
+    node.ask();
+    await node.pass(500);
+    expect(node.ask()).toEqual([1]);
+  });
+
   test("it keeps the pace of its fleet", async () => {
     const node = after(await withClosedPort(61_000, 1_000));
     await node.pass(80_000);

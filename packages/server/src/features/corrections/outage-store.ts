@@ -17,7 +17,7 @@ export interface SavedOutage {
 }
 
 export interface OutageStore {
-  /** Undefined unless the last process has ended in an outage in which some port was closed. */
+  /** Undefined unless the last process has ended in an outage. */
   readonly saved: SavedOutage | undefined;
   /** Replaces what is saved, without waiting for the disk. It is also called every ten seconds while nothing changes. */
   save(outage: SavedOutage | undefined): void;

@@ -35,7 +35,7 @@ export class Outage {
   readonly #ports: PortWatch;
   /** By the name of the service, and then by its stored `modifyIndex`. */
   readonly #known = new Map<string, Map<number, Corrected & { readonly atMs: number }>>();
-  /** The instances of each service, as this node last saw them while its state was stale. */
+  /** The instances of each service, as this node last saw them while its state was stale, or else at the first question after that. */
   readonly #staleInstances = new Map<string, readonly ServiceInstance[]>();
   /** The same from before a restart, by service. A node that has just started may have no state, or an older one. */
   readonly #restored: ReadonlyMap<string, readonly SavedInstance[]>;
@@ -63,7 +63,7 @@ export class Outage {
     return this.#ports.changeCount;
   }
 
-  /** A node that is up to date goes on with its connections, but adds no port, and has only the {@link keptCorrections}. */
+  /** A node that is up to date goes on with its connections, but adds ports only for a further service, and has only the {@link keptCorrections}. */
   setUpToDate(isUpToDate: boolean): void {
     this.#upToDateSinceMs = isUpToDate ? this.#parts.clock.nowMs() : undefined;
     this.#isOnlyForAgents = false;
@@ -93,24 +93,29 @@ export class Outage {
     const corrections = this.#correctionsOf(stored);
     const isSame = last !== undefined && areSame(last.corrections, corrections);
     const next = { service: isSame ? last.service : this.#apply(stored, corrections), corrections, atMs };
-    if (last === undefined && this.#upToDateSinceMs === undefined) this.watch([stored]);
+    if (last === undefined && (this.#upToDateSinceMs === undefined || !this.#knows(stored.name))) this.watch([stored]);
     if (last === undefined && versions.size === VERSIONS_MAX) versions.delete(versions.keys().next().value!);
     versions.set(stored.modifyIndex, next);
     return next;
   }
 
   /** Returns what the next process needs to go on: the instances of the services that have a closed port. */
-  toSave(): SavedOutage | undefined {
-    if (!this.#ports.hasFailures) return undefined;
+  toSave(): SavedOutage {
+    const machineCount = this.#machineCount();
+    if (!this.#ports.hasFailures) return { machineCount, instances: [] };
     const services = new Set([...this.#restored.keys(), ...this.#staleInstances.keys()]);
     const instances = Array.from(services, (service) => this.#triedInstances(service))
       .filter((tried) => tried.some(({ state }) => state === "closed"))
       .flat();
-    return instances.length === 0 ? undefined : { machineCount: this.#machineCount(), instances };
+    return { machineCount, instances };
   }
 
   end(): void {
     this.#ports.stop();
+  }
+
+  #knows(service: string): boolean {
+    return this.#staleInstances.has(service) || this.#restored.has(service);
   }
 
   #correctionsOf(stored: Service): Correction[] {

@@ -16,6 +16,8 @@ const PERIOD_MS_PER_MACHINE = 40;
 /** The bounds of one node, for all ports together. */
 export const CONNECTIONS_PER_SECOND = 200;
 const PORTS_MAX = 10_000;
+/** How many connections a program that counts them may see at the usual pace. Each further one doubles the pause that follows it. */
+const SEEN_AT_FULL_PACE = 20;
 
 export interface Address {
   readonly host: string;
@@ -34,7 +36,7 @@ export interface PortWatchParts {
 interface Port {
   address: Address;
   state: PortState | undefined;
-  /** The connections that the program can have counted. Each doubles the pause that follows it. */
+  /** The connections that the program can have counted. */
   seenCount: number;
   timer: Timer;
 }
@@ -71,20 +73,19 @@ export class PortWatch {
   }
 
   /**
-   * Adds the ports that are new. All machines notice an outage together, so the first connection has a random time within a period.
+   * Adds the ports that are new, and tries them as soon as the fleet allows.
    * @param far - these ports wait for as long as the connections to the `near` ones take.
    */
   add(near: readonly Address[], far: readonly Address[]): void {
     const before = this.#ports.size;
-    const periodMs = this.#periodMs;
-    for (const address of near) this.#add(address, periodMs);
+    for (const address of near) this.#add(address);
     const waitMs = ((this.#ports.size - before) * 1_000) / CONNECTIONS_PER_SECOND;
-    for (const address of far) this.#add(address, periodMs, waitMs);
+    for (const address of far) this.#add(address, waitMs);
   }
 
-  /** Adds a port whose state an earlier process has found. That may be outdated, so the port is tried as soon as the fleet allows. */
+  /** Adds a port whose state an earlier process has found. */
   restore(address: Address, state: PortState): void {
-    this.#add(address, this.#fleetPeriodMs);
+    this.#add(address);
     const port = this.#ports.get(writtenAddress(address.host, address.port));
     if (port !== undefined) this.#setState(port, state);
   }
@@ -99,16 +100,18 @@ export class PortWatch {
     return Math.max(PERIOD_MS_MIN, this.#fleetPeriodMs);
   }
 
+  /** A client node that no leader has answered yet counts no machine. */
   get #fleetPeriodMs(): number {
-    return this.#parts.machineCount() * PERIOD_MS_PER_MACHINE;
+    return this.#parts.machineCount() * PERIOD_MS_PER_MACHINE || PERIOD_MS_MIN;
   }
 
-  #add(address: Address, spreadMs: number, waitMs = 0): void {
+  /** All machines notice an outage together, so the first connection has a random time. */
+  #add(address: Address, waitMs = 0): void {
     const key = writtenAddress(address.host, address.port);
     const known = this.#ports.get(key);
     if (known !== undefined && address.countsConnections) known.address = address;
     if (known !== undefined || this.#ports.size >= PORTS_MAX) return;
-    const timer = this.#plan(key, waitMs + this.#parts.rng.next() * spreadMs);
+    const timer = this.#plan(key, waitMs + this.#parts.rng.next() * this.#fleetPeriodMs);
     this.#ports.set(key, { address, state: undefined, seenCount: 0, timer });
   }
 
@@ -134,8 +137,9 @@ export class PortWatch {
       if (this.#ports.get(key) !== port) return;
       this.#setState(port, stateAfter(result) ?? port.state);
       if (!result.ok || pauseMs === undefined || !canBeSeen(pauseMs)) return;
+      if (++port.seenCount <= SEEN_AT_FULL_PACE) return;
       port.timer.cancel();
-      port.timer = this.#plan(key, this.#periodMs * 2 ** port.seenCount++);
+      port.timer = this.#plan(key, this.#periodMs * 2 ** (port.seenCount - SEEN_AT_FULL_PACE));
     });
     return true;
   }

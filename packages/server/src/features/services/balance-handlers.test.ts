@@ -27,7 +27,11 @@ class Bench {
     const parts = { reads, network: { interfaces: () => [] }, rng: new SeededRng(1), clock: new ManualClock() };
     const network = { interfaces: () => [{ address: "192.0.2.1", prefixLength: 24, internal: false }] };
     const zones = new CallerZones({ network, clock: parts.clock }, () => this.preferredZone);
-    this.#handlers = balanceHandlers({ ...parts, zones, corrections: { corrected: (stored) => stored } });
+    this.#handlers = balanceHandlers({
+      ...parts,
+      zones,
+      corrections: { corrected: (stored) => stored, isCorrecting: false },
+    });
   }
 
   change(id: string, to: Partial<ServiceInstance>): void {

@@ -13,7 +13,7 @@ import { foundService, type ServiceReads } from "./service-reads.ts";
 export interface BalanceParts {
   readonly reads: ServiceReads;
   /** Corrects a service in an outage. The instances keep their order, and the unchanged ones their identity. */
-  readonly corrections: { corrected(stored: Service): Service };
+  readonly corrections: { corrected(stored: Service): Service; readonly isCorrecting: boolean };
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly zones: CallerZones;
   readonly rng: Rng;
@@ -56,11 +56,17 @@ export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
       const stored = foundService(name, answer);
       const changed = corrections.corrected(stored).instances.filter((one, at) => one !== stored.instances[at]);
       const items = changed.map(({ id, definedIndex, health }) => ({ id, definedIndex, health }));
-      if (!events || !answer.metadata?.stale) return { items };
+      const reply = { items, ...correctingField(corrections) };
+      if (!events || !answer.metadata?.stale) return reply;
       const watch = { target: { type: "service", name }, previous: false } as const;
-      return { items, events: serviceEvents(stored, answer.logId, watch) };
+      return { ...reply, events: serviceEvents(stored, answer.logId, watch) };
     },
   };
+}
+
+/** Returns the field of a reply that makes the library follow the corrections of this node. */
+export function correctingField({ isCorrecting }: BalanceParts["corrections"]): { isCorrecting?: true } {
+  return isCorrecting ? { isCorrecting } : {};
 }
 
 /** Returns the known addresses of a caller's machine. A proxy, or a client node that forwards the request, hides them. */

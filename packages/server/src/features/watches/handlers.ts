@@ -64,6 +64,7 @@ export function subscriberHandlers(parts: {
   readonly propagation: Pick<PropagationTracker, "list">;
   readonly reads: Pick<Reads, "ready">;
   readonly onAcknowledge: (query: OperationInput<"subscriber.acknowledge">["query"], call: Call) => unknown;
+  readonly correctingField: () => { isCorrecting?: true };
 }): Handlers<"subscriber"> {
   return {
     "subscriber.list": ({ query }) => parts.propagation.list(query),
@@ -73,7 +74,8 @@ export function subscriberHandlers(parts: {
       parts.onAcknowledge(input.query, call);
       const target = named ? ({ type: "named", name: service } as const) : serviceTarget(service);
       const query = { target, name, subscriber };
-      return { logId: await parts.subscribers.acknowledge(query, leave ? undefined : { logId, busy }, call) };
+      const neededLogId = await parts.subscribers.acknowledge(query, leave ? undefined : { logId, busy }, call);
+      return { logId: neededLogId, ...parts.correctingField() };
     },
   };
 }

@@ -52,7 +52,8 @@ export class Corrections {
   /** The `modifyIndex` of the last corrected service. It is negative, so that it never equals that of a stored service. */
   #lastIndex = 0;
   #logged = { report: NO_CORRECTIONS, atMs: 0 };
-  #savedChangeCount = 0;
+  /** Undefined until the present outage has been saved. */
+  #savedChangeCount: number | undefined;
 
   constructor(parts: CorrectionsParts) {
     this.#parts = parts;
@@ -168,6 +169,7 @@ export class Corrections {
 
   #beginOutage(saved?: SavedOutage): void {
     this.#outage = new Outage(this.#parts, () => --this.#lastIndex, saved);
+    this.#savedChangeCount = undefined;
     this.#beginCorrecting(this.#outage);
   }
 

@@ -63,12 +63,11 @@ describe("when a node restarts in an outage", () => {
     expect(node.ask()).toEqual([1]);
   });
 
-  test("it corrects a service that it is first asked for after the restart", async () => {
+  test("it corrects a service that it is first asked for after a crash", async () => {
     const old = new Node(service);
     old.results.set(2, SILENT);
     Object.assign(old, { isFresh: true, ageMs: 10_000 });
-    await old.pass(11_000);
-    old.corrections.stop();
+    await old.pass(10_000);
     const node = after(old);
     node.isFresh = true;
     node.ask();

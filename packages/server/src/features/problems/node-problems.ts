@@ -26,7 +26,7 @@ export function* memberProblems({ self, members, silentPeers, isLogDamaged }: Me
   if (members.length === 1 && silentPeers.length > 0) {
     yield {
       type: "alone",
-      title: `The server is a cluster by itself, and ${silentPeers.join(", ")} in Peers does not answer`,
+      title: `The server is a cluster by itself, and gets no answer from ${silentPeers.join(", ")} in Peers`,
       advice:
         "Start the other servers, or correct Peers. If this server should have joined a cluster, also run `dister node reset`.",
     };

@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { connect } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/internal";
+import { isLocalAddress, until } from "@dister/testing/internal";
 import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { type NameLookup, tcpProbe } from "../src/index.ts";
@@ -36,12 +36,15 @@ test.runIf(process.platform === "linux").each([host, "db.example"])(
   },
 );
 
-test("a tcp check tries the next address of a name if one refuses, and reports the first failure", async () => {
-  const lookup: NameLookup = async () => ["127.0.0.2", host].map((address) => ({ address, family: 4 }));
-  const options = { host: "db.example", timeoutMs, lookup };
-  expect(await tcpProbe({ ...options, port: (await listen(() => {})).port })).toMatchObject({ ok: true });
-  expect(await tcpProbe({ ...options, port: await deadPort() })).toMatchObject({ failure: "refused" });
-});
+test.runIf(await isLocalAddress("127.0.0.2"))(
+  "a tcp check tries the next address of a name if one refuses, and reports the first failure",
+  async () => {
+    const lookup: NameLookup = async () => ["127.0.0.2", host].map((address) => ({ address, family: 4 }));
+    const options = { host: "db.example", timeoutMs, lookup };
+    expect(await tcpProbe({ ...options, port: (await listen(() => {})).port })).toMatchObject({ ok: true });
+    expect(await tcpProbe({ ...options, port: await deadPort() })).toMatchObject({ failure: "refused" });
+  },
+);
 
 test("a port without a listener is a failure, not an error", async () => {
   expect(await tcpProbe({ host, port: await deadPort(), timeoutMs })).toMatchObject({

@@ -205,11 +205,14 @@ describe("two processes", () => {
     return { pid: child.pid!, output: line.toString().trim(), end };
   }
 
+  /** Only `/proc` names the holder of a lock. */
+  const shown = (pid: number): number => (hasProc() ? pid : 0);
+
   test("the second process is rejected with the process id of the first until the log is closed", async () => {
     const first = await openOnDisk({ entriesPerFile: 10, preallocateBytes: 0 });
     await first.append({ entries: entriesOf(1, 3, 1) });
     const rejected = await openInChild();
-    expect(rejected.output).toBe(`DISTER_ERR_LOCKED ${process.pid}`);
+    expect(rejected.output).toBe(`DISTER_ERR_LOCKED ${shown(process.pid)}`);
     await rejected.end();
     await first.append({ entries: [entryOf(4, 1)] });
     await first.close();
@@ -217,7 +220,7 @@ describe("two processes", () => {
     const owner = await openInChild();
     expect(owner.output).toBe("open 4");
     const failed: unknown = await openOnDisk().catch((error: unknown) => error);
-    expect(isDisterError(failed, "DISTER_ERR_LOCKED") && failed.details["pid"]).toBe(owner.pid);
+    expect(isDisterError(failed, "DISTER_ERR_LOCKED") && failed.details["pid"]).toBe(shown(owner.pid));
     await owner.end();
     const again = await openOnDisk({ entriesPerFile: 10 });
     expect(again.read(1, 4, 1e6)).toEqual(entriesOf(1, 4, 1));

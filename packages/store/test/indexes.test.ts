@@ -8,6 +8,7 @@ import {
   isMachineForgotten,
   machineKeyOf,
   machineKeys,
+  ownZoneOf,
 } from "@dister/model/services";
 import { RANDOM_NAMES, RandomCluster, sampleSize } from "@dister/testing/internal";
 import type { Command, KvRecord, Service, ServiceInstance } from "@dister/types";
@@ -83,9 +84,15 @@ const INDEXES: Record<string, Lookup> = {
     scan(store, (instance) => machineKeyOf(instance) === key),
   ]),
   "drained machines": forEach(MACHINE_KEYS, (key, store) => [store.drainedMachine(key), drainedWith(store, key)]),
-  "instances with a wrong drain": (store, { services }) => [
-    services.withWrongDrain(),
-    scan(store, (one) => (one.machineDrained ?? false) !== (drainedWith(store, machineKeyOf(one)) !== undefined)),
+  "instances with a wrong drain": (store, { services, machines }) => {
+    const isDrained = (one: ServiceInstance): boolean =>
+      drainedWith(store, machineKeyOf(one)) !== undefined ||
+      [ownZoneOf(one), machines.zoneOf(one)].some((zone) => machines.zones.drainOf(zone) !== undefined);
+    return [services.withWrongDrain(), scan(store, (one) => (one.machineDrained ?? false) !== isDrained(one))];
+  },
+  "instances with a wrong zone": (store, { services, machines }) => [
+    services.withWrongZone(),
+    scan(store, (one) => one.machineZone !== machines.zoneOf(one)),
   ],
   "instances and machines by deadline": forEach([0, 5_000, 70_000, 1e9], (laterMs, store, { services, machines }) => {
     const nowMs = store.logTimeMs() + laterMs;

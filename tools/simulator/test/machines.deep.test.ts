@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { type ClientRunResult, runClients } from "../src/applications/client-run.ts";
 
-test("20 runs with agents violate no rule, have every story, and can be repeated", async () => {
+test("30 runs with agents violate no rule, have every story, and can be repeated", async () => {
   const run = (seed: number) => runClients(seed, { workload: "machines" });
   const results: (ClientRunResult & { seed: number })[] = [];
-  for (let seed = 1; seed <= 20; seed++) results.push({ seed, ...(await run(seed)) });
+  for (let seed = 1; seed <= 30; seed++) results.push({ seed, ...(await run(seed)) });
   expect(results.flatMap(({ seed, violation }) => (violation ? [{ seed, violation }] : []))).toEqual([]);
   const stories = [
     "late returns",
@@ -14,6 +14,8 @@ test("20 runs with agents violate no rule, have every story, and can be repeated
     "power losses",
     "reboots in maintenance",
     "failovers",
+    "paused followers",
+    "drains before an outage",
     "lost zones",
   ];
   const storms = ["cuts of all agents", "hanging agents", "restarts of an agent", "answers without a passing instance"];

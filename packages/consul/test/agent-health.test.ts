@@ -100,6 +100,28 @@ describe.each(CUTS)("a client node on a %s link", (link) => {
     expect((await client.call("GET agent/health/service/name/none")).status).toBe(404);
   });
 
+  test.each([
+    ["a write", "PUT agent/maintenance?enable=true", "503 maintenance"],
+    ["a list", "GET agent/services", "200 passing"],
+    ["a request for health", ROUTES[0]!, "200 passing"],
+  ])("answers in an outage that begins right after its first request, %s", async (_kind, line, expected) => {
+    const server = await openServer();
+    await register(server, PROBE);
+    const client = await CutAgent.justConnected(server);
+    expect((await client.call(line)).status).toBe(200);
+    client.link = link;
+    await expectHealth(client, expected);
+  });
+
+  test("answers in an outage that begins with internal errors of the server", async () => {
+    const client = await CutAgent.start(await openServer());
+    await register(client, PROBE);
+    client.link = "failing";
+    await client.pass(11_000);
+    client.link = link;
+    await expectHealth(client, "200 passing");
+  });
+
   test("lets a TTL end whose last report came before the outage", async () => {
     const client = await CutAgent.start(await openServer());
     await register(client, TTL);

@@ -8,8 +8,11 @@ import type { OwnResult } from "../src/calls/own-results.ts";
 import { KeepingRelay } from "../src/index.ts";
 import type { Agent } from "./agent.ts";
 
-/** `dropping`: requests get no reply for eight seconds. `deaf`: the same, but the server has executed them. */
-export type Link = "up" | "name taken" | "refusing" | "dropping" | "deaf" | "leaderless";
+/**
+ * `failing`: the server answers with an internal error. `dropping`: requests get no reply for eight seconds. `deaf`: the same, but the
+ * server has executed them.
+ */
+export type Link = "up" | "name taken" | "failing" | "refusing" | "dropping" | "deaf" | "leaderless";
 
 /** The agent of a client node, with a file in memory and a link to one server that the test controls. */
 export class CutAgent {
@@ -33,9 +36,18 @@ export class CutAgent {
   #startCount = 0;
 
   static async start(server: Agent, token?: string): Promise<CutAgent> {
-    const agent = new CutAgent(server, token);
-    await agent.restart();
+    const agent = await CutAgent.justConnected(server, token);
     await agent.pass(2_000);
+    return agent;
+  }
+
+  /** An agent that has found its server a moment ago, after its first round of background work. */
+  static async justConnected(server: Agent, token?: string): Promise<CutAgent> {
+    const agent = new CutAgent(server, token);
+    agent.link = "refusing";
+    await agent.restart();
+    await agent.pass(100);
+    agent.link = "up";
     onTestFinished(() => agent.#relay.stop());
     return agent;
   }
@@ -68,7 +80,7 @@ export class CutAgent {
         clock: this.clock,
         logger: { ...NO_LOGGER, warn: (_message, fields) => this.warnings.push(fields) },
         file: { read: async () => this.text, write },
-        rules: () => (["up", "name taken"].includes(this.#link) ? this.rules : undefined),
+        rules: () => (["up", "name taken", "failing"].includes(this.#link) ? this.rules : undefined),
         cluster: () => this.cluster,
         instancesVersion: () => this.instancesVersion,
         resultOf: () => this.probeResult,
@@ -119,6 +131,7 @@ export class CutAgent {
     signal.throwIfAborted();
     if (link === "refusing") throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "refused" });
     if (link === "leaderless") return errorReply(new DisterError("DISTER_ERR_NO_LEADER"));
+    if (link === "failing") return errorReply(new Error("a bug"));
     if (link === "name taken") return errorReply(nameTaken("its old lease has not ended"));
     if (link !== "dropping") {
       const line = `${method} ${url.slice("/v1/".length)}${url.includes("?") ? "&" : "?"}token=${secret}`;

@@ -148,7 +148,7 @@ export class KeepingRelay implements AdapterRelay {
       this.#accepted.add({ ...sent, logId: reply.logId }, clock.wallMs());
       this.#noticeRestore();
     }
-    await this.#rememberToken(secret);
+    await this.#prepareForOutage(secret);
     if (method !== "GET") memory.applied(local, sent);
     return reply;
   }
@@ -163,20 +163,26 @@ export class KeepingRelay implements AdapterRelay {
     const reply = await this.#attempt(request, canAnswer, clock.nowMs() + HEALTH_WAIT_MS);
     if (reply === undefined) return memory.answer(local, sent);
     if (!(REASON_HEADER in reply.headers) && reply.status !== 404) return reply;
-    await this.#rememberToken(sent.secret);
+    await this.#prepareForOutage(sent.secret);
     if (!memory.contradicts(local, sent, reply)) return reply;
     // The inventory learns of a drain before the caller does, so that an outage cannot take the drain back.
     this.#isContradicted = true;
-    const ended = new AbortController();
-    await Promise.race([this.#refreshInTurn().catch(() => undefined), sleep(clock, HEALTH_WAIT_MS, ended.signal)]);
-    ended.abort();
+    await this.#refreshBeforeReply();
     return reply;
   }
 
-  /** Stores the rights of a token that a server has accepted, so that the token works during an outage. */
-  async #rememberToken(secret: string | undefined): Promise<void> {
+  /** Stores the rights of a token that a server has accepted, and the first inventory, so that an outage can begin at any time. */
+  async #prepareForOutage(secret: string | undefined): Promise<void> {
+    if (this.#memory.inventory === undefined) await this.#refreshBeforeReply();
     if (this.#memory.rightsOf(secret) === undefined) await this.#brief(secret).catch(() => undefined);
     else if (this.#memory.rights.has(keyOf(secret))) this.#secrets.set(keyOf(secret), secret);
+  }
+
+  async #refreshBeforeReply(): Promise<void> {
+    const ended = new AbortController();
+    const refreshed = this.#refreshInTurn().catch(() => undefined);
+    await Promise.race([refreshed, sleep(this.#components.clock, HEALTH_WAIT_MS, ended.signal)]);
+    ended.abort();
   }
 
   /**
@@ -338,6 +344,7 @@ export class KeepingRelay implements AdapterRelay {
       body: "",
       secret,
     });
+    if (status >= 500) throw new DisterError("DISTER_ERR_NO_SERVER", { reason: text });
     if (status !== 200) {
       this.#memory.rights.delete(keyOf(secret));
       if (secret !== undefined) this.#secrets.delete(keyOf(secret));

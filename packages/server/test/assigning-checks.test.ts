@@ -45,6 +45,7 @@ class Bench extends OneService {
       {
         self: "A",
         leases: { graceMs: () => 0 },
+        isNewcomer: false,
         raft: {
           status: () => ({
             role: this.leader === "A" ? "leader" : "follower",

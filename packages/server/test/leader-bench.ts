@@ -121,7 +121,10 @@ export class LeaderBench {
       { probe: (check) => this.probe(check) },
     );
     this.#health = health;
-    this.#leading = new WhileLeader(raft, clock, (term) => new Leader(term, { ...parts, gateway, health, scheduler }));
+    const firstTerm = this.#term;
+    this.#leading = new WhileLeader(raft, clock, (term) => {
+      return new Leader(term, { ...parts, gateway, health, scheduler, isNewcomer: this.#term === firstTerm });
+    });
     health.start();
     this.#leading.start();
   }

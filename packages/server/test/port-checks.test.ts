@@ -1,6 +1,7 @@
 // The leader's connections to the ports of a silent agent.
 
-import { expect, test } from "vitest";
+import type { InstanceSpec } from "@dister/types/internal";
+import { describe, expect, test } from "vitest";
 import { AGENT, machine, NAME, type Setup } from "./heard-machine.ts";
 
 test("a port that does not answer becomes a last resort within four seconds of the last heartbeat", async () => {
@@ -145,6 +146,68 @@ test("a new leader knows the ports that it has reached before, and keeps a failu
   await bench.elect();
   await bench.pass(2_000);
   expect(use()).toBe("unused");
+});
+
+describe("a leader that has never reached the port of a silent agent", () => {
+  /** The service has a second instance, on no machine. */
+  async function withSibling(port: "refused" | "timeout", isSiblingOpen = true) {
+    const sibling = {
+      agent: undefined,
+      host: "192.0.2.2",
+      checks: [{ type: "ttl", ttlMs: 3_600_000 }],
+      start: "passing",
+    };
+    const setup = await machine({ port, instances: () => [{}, sibling as Partial<InstanceSpec>] });
+    const { bench } = setup;
+    const { probe } = bench;
+    const open = { ok: true, answered: true, latencyMs: 0, output: "" };
+    bench.probe = async (check) => (check.host === sibling.host && isSiblingOpen ? open : probe(check));
+    return setup;
+  }
+
+  test.each(["refused", "timeout"] as const)(
+    "makes it a last resort within four seconds of its own start (%s), until the agent is back",
+    async (port) => {
+      const { bench, beat, use } = await withSibling(port);
+      await bench.restart();
+      await bench.pass(2_400);
+      expect(use()).toBe("used");
+      await bench.pass(1_500);
+      expect(use()).toBe("last resort");
+      await beat(1_000);
+      await bench.pass(10_000);
+      expect(use()).toBe("used");
+    },
+  );
+
+  test("waits for the lease if no port of the service is open", async () => {
+    const { bench, use } = await withSibling("refused", false);
+    await bench.restart();
+    await bench.pass(14_000);
+    expect(use()).toBe("used");
+  });
+
+  test("waits for the lease if it has had the time to reach the port", async () => {
+    const { bench, beat, use } = await withSibling("refused");
+    await beat(10_000);
+    await bench.elect();
+    await bench.pass(14_000);
+    expect(use()).toBe("used");
+  });
+});
+
+test("a server that starts tries a port of each service before the many ports of one", async () => {
+  const { bench } = await machine({ instances: () => Array.from({ length: 300 }, () => ({})) });
+  await bench.register({ name: "zulu", instances: [{ host: "192.0.2.1", port: 9_000, agent: AGENT, checks: [] }] });
+  const { probe } = bench;
+  const ports: unknown[] = [];
+  bench.probe = (check) => {
+    ports.push(check.port);
+    return probe(check);
+  };
+  await bench.restart();
+  await bench.pass(100);
+  expect(ports.slice(0, 2)).toContain(9_000);
 });
 
 test("a program that renews its own lease stays in use, and one that does not is checked", async () => {

@@ -88,8 +88,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a port that the leader could never reach fails when its agent is silent",
     rule: "false-alarms",
     file: "server/src/leader/checks/port-checks.ts",
-    find: "!reachable.has(key) || ",
-    replace: "",
+    find: "const wasReached = reachable.has(key);",
+    replace: "const wasReached = true;",
   },
   {
     name: "replaced-primary-returns",

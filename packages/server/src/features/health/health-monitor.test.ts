@@ -46,6 +46,7 @@ class Bench extends OneService {
       {
         self: "a",
         leases: { graceMs: () => 0 },
+        isNewcomer: false,
         raft: { status: () => ({ role, term: 1, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
         peers: peersOver({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
         state: this.reader,

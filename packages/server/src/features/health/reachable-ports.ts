@@ -20,6 +20,7 @@ interface ReachablePortsParts {
 
 /** A port is *open* (waiting for an attempt, or in one), *failed* (`retry` is set), or *reached*. */
 interface Port {
+  readonly service: string;
   readonly address: string;
   isReached: boolean;
   failureCount: number;
@@ -37,6 +38,8 @@ export class ReachablePorts {
   readonly #parts: ReachablePortsParts;
   /** The ports by the keys of their instances. */
   readonly #ports = new Map<string, Port>();
+  /** The number of reached ports, by service. */
+  readonly #reachedCounts = new Map<string, number>();
   readonly #queue: PacedQueue;
   #isEnabled = false;
 
@@ -50,6 +53,12 @@ export class ReachablePorts {
     return this.#ports.get(key)?.isReached ?? false;
   }
 
+  /** Whether this server tries the port of an instance, and has connected to some port of the same service. */
+  hasBeside(key: string): boolean {
+    const port = this.#ports.get(key);
+    return port !== undefined && this.#reachedCounts.has(port.service);
+  }
+
   /** Starts or ends the work. A member that cannot become the leader needs to know no port. */
   enable(isEnabled: boolean): void {
     if (isEnabled === this.#isEnabled) return;
@@ -58,9 +67,13 @@ export class ReachablePorts {
     this.reload();
   }
 
-  /** Call this when all instances have been replaced. */
+  /** Call this when all instances have been replaced. The services take turns, so that each soon has a result. */
   reload(): void {
-    for (const key of new Set([...this.#ports.keys(), ...this.#parts.instances.keys()])) this.#update(key);
+    const { instances } = this.#parts;
+    const keys = new Set([...this.#ports.keys(), ...instances.keys()]);
+    const byService = Map.groupBy(keys, (key) => instances.get(key)?.service);
+    const turns = [...byService.values()].flatMap((ofService) => [...ofService.entries()]);
+    for (const [, key] of turns.sort(([a], [b]) => a - b)) this.#update(key);
   }
 
   serviceChanged({ name, instances }: ServiceChange): void {
@@ -74,11 +87,11 @@ export class ReachablePorts {
   }
 
   #update(key: string): void {
-    const instance = this.#parts.instances.get(key)?.instance;
+    const { instance, service = "" } = this.#parts.instances.get(key) ?? {};
     const address = instance && this.#addressOf(instance);
     if (this.#ports.get(key)?.address !== address) this.#forget(key);
     if (address === undefined || this.#ports.has(key) || !passesOwnChecks(instance!)) return;
-    this.#ports.set(key, { address, isReached: false, failureCount: 0, retry: undefined });
+    this.#ports.set(key, { service, address, isReached: false, failureCount: 0, retry: undefined });
     this.#queue.add(key);
   }
 
@@ -95,8 +108,16 @@ export class ReachablePorts {
   }
 
   #forget(key: string): void {
-    this.#ports.get(key)?.retry?.cancel();
+    const port = this.#ports.get(key);
+    port?.retry?.cancel();
+    if (port?.isReached) this.#countReached(port, -1);
     this.#ports.delete(key);
+  }
+
+  #countReached({ service }: Port, change: 1 | -1): void {
+    const count = (this.#reachedCounts.get(service) ?? 0) + change;
+    if (count === 0) this.#reachedCounts.delete(service);
+    else this.#reachedCounts.set(service, count);
   }
 
   #attempt(key: string): boolean {
@@ -105,6 +126,7 @@ export class ReachablePorts {
     if (port === undefined) return false;
     void checker.connect(instances.get(key)!.instance).then(({ ok }) => {
       if (this.#ports.get(key) !== port) return;
+      if (ok !== port.isReached) this.#countReached(port, ok ? 1 : -1);
       port.isReached = ok;
       const delayMs = Math.min(RETRY_MS * 2 ** port.failureCount++, RETRY_MS_MAX);
       port.retry = ok ? undefined : clock.setTimer(delayMs, () => this.#queue.add(key));

@@ -20,7 +20,7 @@ import type { Term } from "../term.ts";
 import type { LeaderGateway } from "../ttl-deadlines.ts";
 import { HealthAggregator } from "./health-aggregator.ts";
 import { meanLatencyMs } from "./observer-reports.ts";
-import { PortChecks } from "./port-checks.ts";
+import { PortChecks, type PortChecksParts } from "./port-checks.ts";
 import { SilentInstances } from "./silent-instances.ts";
 import { TtlChecks } from "./ttl-checks.ts";
 
@@ -34,6 +34,7 @@ export interface LeaderChecksParts {
   readonly gateway: LeaderGateway;
   readonly health: HealthMonitor;
   readonly presence: Presence;
+  readonly isNewcomer: PortChecksParts["isNewcomer"];
   readonly leases: Pick<LeaseKeeper, "graceMs">;
   readonly scheduler: Scheduler;
   readonly logger: Logger;

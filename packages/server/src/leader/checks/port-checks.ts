@@ -27,11 +27,13 @@ export interface PortChecksParts {
   readonly state: Pick<StateReader, "machineOfAgent" | "instancesOfAgent">;
   readonly gateway: Pick<Gateway, "writeAsLeader">;
   readonly instances: Pick<Instances, "get" | "keys">;
-  readonly reachable: Pick<ReachablePorts, "has">;
+  readonly reachable: Pick<ReachablePorts, "has" | "hasBeside">;
   readonly aggregator: Pick<HealthAggregator, "decisionOf">;
   readonly ttlChecks: Pick<TtlChecks, "reportCount">;
   readonly checker: Pick<Checker, "connect">;
-  readonly presence: Pick<Presence, "listen" | "silentAgents" | "fallSilent">;
+  readonly presence: Pick<Presence, "listen" | "silentAgents" | "fallSilent" | "isMissing">;
+  /** True if this server has known a leader only for a moment, as after an outage. It had no chance to reach the port of a dead machine. */
+  readonly isNewcomer: boolean;
   readonly logger: Logger;
 }
 
@@ -138,16 +140,23 @@ export class PortChecks {
     const { instances, reachable, checker } = this.#parts;
     const known = instances.get(key);
     if (known === undefined || !this.#isWorthChecking(known.instance)) return false;
-    if (!reachable.has(key) || this.#connecting.has(key) || this.#found.has(key)) return false;
+    const wasReached = reachable.has(key);
+    if (!(wasReached || this.#isProbablyLost(known)) || this.#connecting.has(key) || this.#found.has(key)) return false;
     const silence = this.#silences.get(known.instance.agent!);
     this.#connecting.add(key);
     void checker.connect(known.instance).then(({ failure }) => {
       this.#connecting.delete(key);
       if (this.#silences.get(known.instance.agent!) !== silence) return;
-      if (failure === "refused") this.#fail(known, "refused");
+      if (failure === "refused") this.#fail(known, wasReached ? "refused" : "unreachable");
       if (failure === "timeout" || failure === "unreachable") this.#fail(known, "unreachable");
     });
     return true;
+  }
+
+  /** A firewall rarely hides only some instances of a service. It still can, so a failure leaves such an instance a last resort. */
+  #isProbablyLost({ key, instance }: KnownInstance): boolean {
+    const { isNewcomer, presence, reachable } = this.#parts;
+    return isNewcomer && presence.isMissing(instance.agent!) && reachable.hasBeside(key);
   }
 
   #fail(known: KnownInstance, failure: PortFailure): void {

@@ -81,3 +81,14 @@ test.runIf(canRun)("a recovered server leaves out the dead instance from its fir
     both,
   ]);
 });
+
+test.runIf(canRun)("nodes that were all down leave out the dead instance from their first answers", async () => {
+  const atAllNodes = (...hosts: string[]): string[][] => [hosts, hosts, hosts];
+  expect(await findingsOf("restart-scenario.ts")).toEqual([
+    { dns: atAllNodes("192.0.2.1") },
+    { balance: atAllNodes("192.0.2.1") },
+    { library: atAllNodes("192.0.2.1") },
+    // A quick restart is no outage, and the cluster cannot know that an instance without a check is dead.
+    { afterRestart: atAllNodes("192.0.2.1", "192.0.2.2") },
+  ]);
+});

@@ -23,6 +23,11 @@ export async function hostsOf(library: Client): Promise<string[]> {
   return balancer.instances.map(({ host }) => host!).sort();
 }
 
+async function hostsIn(response: Response): Promise<string[]> {
+  const { items = [] } = (await response.json()) as { items?: { host: string }[] };
+  return items.map(({ host }) => host).sort();
+}
+
 export async function startNode(at: number, role: { Role: "client"; Agent?: { token: string } } | { MinNode: number }) {
   const port = 5_000 + 10 * at;
   const Peers = ["127.0.0.1:5000", "127.0.0.1:5010"].filter((peer) => !peer.endsWith(`:${port}`));
@@ -32,12 +37,16 @@ export async function startNode(at: number, role: { Role: "client"; Agent?: { to
   const resolver = new Resolver();
   resolver.setServers([`127.0.0.1:${port + 3}`]);
   const library = connect({ urls: node.url, onError: () => undefined });
+  const pickMany = () => fetch(`${node.url}/api/v1/services/web/balance/many?count=2`);
+  const askers = {
+    balance: async () => hostsIn(await pickMany()),
+    dns: async () => (await resolver.resolve4("web.service.consul").catch((): string[] => [])).sort(),
+    library: () => hostsOf(library),
+  };
   const answers = async () => {
-    const response = await fetch(`${node.url}/api/v1/services/web/balance/many?count=2`);
-    const { items = [] } = (await response.json()) as { items?: { host: string }[] };
-    const dns: string[] = await resolver.resolve4("web.service.consul").catch(() => []);
+    const response = await pickMany();
     const isStale = response.headers.has("x-dister-stale");
-    return { library: await hostsOf(library), dns: dns.sort(), balance: items.map(({ host }) => host).sort(), isStale };
+    return { balance: await hostsIn(response), dns: await askers.dns(), library: await askers.library(), isStale };
   };
   const report = async (): Promise<void> => {
     const { corrections } = (await (await fetch(`${node.url}/api/v1/cluster/status`)).json()) as {
@@ -46,7 +55,7 @@ export async function startNode(at: number, role: { Role: "client"; Agent?: { to
     const [metric] = /^dister_corrected_instances .*/m.exec(await (await fetch(`${node.url}/metrics`)).text())!;
     console.log(JSON.stringify({ ...(await answers()), corrections, metric, acceptedCount }));
   };
-  return { node, library, answers, report };
+  return { node, library, askers, answers, report };
 }
 
 /** Stores the service `web`, with an instance at each of the `HOSTS`. */

@@ -180,6 +180,19 @@ test("an instance stays out if the watch of a restarted node is back before its 
   expect(picked()).toBe("b");
 });
 
+test("a process follows the corrections of a node that was down for the whole outage", async () => {
+  const { service, pass, correct, picked } = await start();
+  service.failure = NO_LEADER;
+  service.isRestarting = true;
+  await pass(60);
+  service.failure = undefined;
+  while (service.waitingCount === 0) await pass(1);
+  service.isRestarting = false;
+  correct("a");
+  await pass(2);
+  expect(picked()).toBe("b");
+});
+
 test("beside a watch that is back, a correction brings back no instance that the cluster has taken out", async () => {
   const { service, balancer, pass, correct } = await afterOutage();
   for (const id of "bx") await service.set(id, { health: "critical" });

@@ -3,7 +3,7 @@ import type { NodesState } from "@dister/model/consul-catalog";
 import type { Backend, BackendState } from "@dister/types/internal";
 
 /** The services and machines from which a question is answered. */
-export interface DnsCatalog extends Pick<Backend, "freshness" | "isPublic" | "corrected"> {
+export interface DnsCatalog extends Pick<Backend, "freshness" | "isPublic" | "corrected" | "untilCorrected"> {
   /**
    * DNS keeps indexes for each such object, and updates them from its events. So `onMachineChange` must report every change of a
    * machine, and `onChange` every change of a service, unless `onReset` is called instead.

@@ -45,6 +45,8 @@ export interface Asker {
 interface Search extends Asker {
   /** The names within the zone that have been looked up, in lower case. */
   readonly seen: Set<string>;
+  /** The first corrections of services that the answer lacks. */
+  readonly awaited: Promise<void>[];
 }
 
 /** A search, with the catalog for the name that it has reached. */
@@ -100,12 +102,17 @@ export class Zone {
   async resolve(
     question: Question,
     { isLocal, prefersZone }: Asker,
+    mayWait = true,
   ): Promise<{ resolution: Resolution; freshness: Freshness }> {
     const { addressesMax } = this.#options;
     const parsed = parseName(question.name, this.#options);
     const catalog = await this.#catalogOf(parsed);
-    const step = { seen: new Set([question.name.toLowerCase()]), isLocal, prefersZone, catalog };
+    const step: Step = { seen: new Set([question.name.toLowerCase()]), awaited: [], isLocal, prefersZone, catalog };
     const resolution = await this.#resolve(question, parsed, step);
+    if (mayWait && step.awaited.length > 0) {
+      await Promise.all(step.awaited);
+      return this.resolve(question, { isLocal, prefersZone }, false);
+    }
     const freshness = catalog.freshness();
     if (addressesMax === 0 || resolution.items === undefined) return { resolution, freshness };
     return { resolution: { ...resolution, items: withAddressesMax(resolution.items, addressesMax) }, freshness };
@@ -235,11 +242,14 @@ export class Zone {
     }
   }
 
-  #service({ name, tag }: ZoneName & { type: "service" }, question: Asked, { catalog, prefersZone }: Step): Found {
+  #service({ name, tag }: ZoneName & { type: "service" }, question: Asked, step: Step): Found {
+    const { catalog, prefersZone, awaited } = step;
     const index = this.#indexOf(catalog);
     const service = index.service(name);
     if (!isPublic(catalog, service?.name ?? name)) return PROHIBITED;
     if (service === undefined && name !== SERVERS_SERVICE) return MISSING;
+    const corrected = service && catalog.untilCorrected?.(service);
+    if (corrected !== undefined) awaited.push(corrected);
     const ofService =
       service === undefined
         ? index.servers()

@@ -137,7 +137,7 @@ export class Bench {
   /** Returns the function with which DNS asks for a service. */
   openDns(): (name: string) => Promise<string> {
     const { cache, reads, heartbeat, clock } = this;
-    const corrections = { corrected: <T>(stored: T): T => stored };
+    const corrections = { corrected: <T>(stored: T): T => stored, untilCorrected: () => undefined };
     const parts = { cache, reads, corrections, heartbeat, clock, servers: () => [], logger: NO_LOGGER };
     const catalog = new ClientCatalog({ ...parts, forwarded: new ForwardedCatalogs(this.forwarder) }, () => "dns");
     this.catalog = catalog;

@@ -1,7 +1,7 @@
 import type { ProbeResult } from "@dister/health";
 import { isHealthy } from "@dister/model/services";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { NO_LOGGER, type Service } from "@dister/types";
+import { LIMITS, NO_LOGGER, type Service } from "@dister/types";
 import type { Check } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { Corrections } from "../src/features/corrections/corrections.ts";
@@ -26,6 +26,8 @@ export class Node {
   /** How long a connection takes on the network, and for how long the process gets no CPU during one. */
   connectMs = 0;
   pauseMs = 0;
+  /** How much longer a connection takes that gets no answer. */
+  silentMs = 0;
   readonly corrections: Corrections;
   vote: ObserverReport | undefined;
   isFresh = false;
@@ -37,7 +39,10 @@ export class Node {
   service: Service;
   saved: SavedOutage | undefined;
 
-  constructor(service: Service, { seed = 1, machineCount = 3 } = {}, saved?: SavedOutage) {
+  /** What the leader replies to the question about the last outage. */
+  askForOutage = async (): Promise<number | undefined> => undefined;
+
+  constructor(service: Service, { seed = 1, machineCount = 3, isMember = false } = {}, saved?: SavedOutage) {
     this.saved = saved;
     const { clock } = this;
     const startMs = clock.nowMs();
@@ -45,13 +50,17 @@ export class Node {
     const connect = async ({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> => {
       this.connections.push({ host: host!, port: port!, atMs: clock.nowMs() - startMs });
       clock.pause(this.pauseMs);
-      if (this.connectMs > 0) await sleep(clock, this.connectMs);
+      const ms = this.connectMs + (this.results.get(port!) === SILENT ? this.silentMs : 0);
+      if (ms > 0) await sleep(clock, ms);
       return this.results.get(port!) ?? OPEN;
     };
     this.corrections = new Corrections({
       checker: { connect, vote: () => this.vote, keys: () => (this.vote ? [this.vote.key] : []).values() },
       zone: () => "here",
       machineCount: () => machineCount,
+      isOneOfFew: () => isMember || machineCount <= LIMITS.smallClusterMachinesMax,
+      askForOutage: () => this.askForOutage(),
+      serviceNames: () => new Set([this.service.name]),
       ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),
       isLeaderWaiting: () => this.isLeaderWaiting,
       service: () => this.service,
@@ -71,6 +80,15 @@ export class Node {
   ask(): (number | undefined)[] {
     const { instances } = this.corrections.corrected(this.service);
     return instances.filter(isHealthy).map(({ port }) => port);
+  }
+
+  /** Asks as DNS and balancing do, and lets time pass until the answer. */
+  async answer(): Promise<{ ports: (number | undefined)[]; waitedMs: number }> {
+    const startMs = this.clock.nowMs();
+    let isReady = false;
+    void Promise.resolve(this.corrections.untilCorrected(this.service)).then(() => (isReady = true));
+    for (await new Promise(setImmediate); !isReady; await new Promise(setImmediate)) this.clock.advance(10);
+    return { ports: this.ask(), waitedMs: this.clock.nowMs() - startMs };
   }
 
   async pass(ms: number): Promise<void> {

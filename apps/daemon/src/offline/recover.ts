@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { DiskLog } from "@dister/log";
 import { type Identity, IdentityFile } from "@dister/server";
+import type { SavedOutage } from "@dister/server/internal";
 import { drawSuccessorId } from "@dister/server/internal";
 import { decodeEntry, startIndex } from "@dister/store/internal";
 import {
@@ -244,9 +245,10 @@ async function build(
   const { nodeId, group } = identity;
   const directory = place.recoveringDraft;
   await copyFile(fileSystem, { from: join(place.directory, "state.db"), to: join(directory, "state.db") });
-  const outage = { from: join(place.directory, OUTAGE_NAME), to: join(directory, OUTAGE_NAME) };
   // The node also starts without this file, or with a part of it.
-  if (fileSystem.exists(outage.from)) await copyFile(fileSystem, outage).catch(() => undefined);
+  await keepOutage(fileSystem, { from: join(place.directory, OUTAGE_NAME), to: join(directory, OUTAGE_NAME) }).catch(
+    () => undefined,
+  );
   const after = await completeState(parts, join(directory, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
@@ -280,6 +282,17 @@ async function completeState(
 }
 
 /** Copies a file, and syncs its content. The caller must sync the directory to make the name durable. */
+/** A recovery ends an outage, also one that this node has not seen because it was down. */
+async function keepOutage(fileSystem: FileSystem, paths: { from: string; to: string }): Promise<void> {
+  if (fileSystem.exists(paths.from)) return copyFile(fileSystem, paths);
+  const target = fileSystem.open(paths.to, "create");
+  try {
+    target.writeAt([Buffer.from(JSON.stringify({ machineCount: 0, instances: [] } satisfies SavedOutage))], 0);
+  } finally {
+    target.close();
+  }
+}
+
 async function copyFile(fileSystem: FileSystem, { from, to }: { from: string; to: string }): Promise<void> {
   const source = fileSystem.open(from, "read");
   const target = fileSystem.open(to, "create");

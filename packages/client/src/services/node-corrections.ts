@@ -60,6 +60,8 @@ export class NodeCorrections {
   heardFromWatch(): readonly Correction[] {
     const nowMs = this.#core.platform.clock.nowMs();
     if (this.#isStale) this.#repliedMs = nowMs;
+    // A node that was down has said nothing so far, and may be correcting now.
+    this.#isNodeCorrecting ||= this.#isStale;
     this.#staleAtMs = nowMs + SILENCE_MS;
     this.#corrections = nowMs - this.#repliedMs < REPLY_MS ? this.#kept(this.#corrections) : [];
     return this.#corrections;

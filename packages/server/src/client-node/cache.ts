@@ -64,6 +64,11 @@ export class Cache {
     return copies.sort((a, b) => b.modifyIndex - a.modifyIndex)[0];
   }
 
+  /** Returns the names of the services that any token has a copy of. */
+  serviceNames(): Set<string> {
+    return new Set(this.#subscriptions.values().flatMap(({ copy }) => copy.services().map(({ name }) => name)));
+  }
+
   /** Whether a server has let a token read a service, as far as the cache shows. */
   mayRead(secret: string | undefined, service: string): boolean {
     return this.#subscriptions.get(secret)?.mayRead(service) === true;

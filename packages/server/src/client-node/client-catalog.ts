@@ -31,7 +31,7 @@ interface ClientCatalogParts {
   readonly cache: Cache;
   readonly reads: Pick<ClientReads, "ready">;
   readonly forwarded: Pick<ForwardedCatalogs, "read">;
-  readonly corrections: Pick<Corrections, "corrected">;
+  readonly corrections: Pick<Corrections, "corrected" | "untilCorrected">;
   readonly servers: () => readonly NodeInfo[];
   readonly heartbeat: Pick<
     Heartbeat,
@@ -51,6 +51,7 @@ interface Catalog {
   /** False if a server has denied the node's token the right to read the subject. */
   isPublic(): boolean;
   corrected?(stored: Service): Service;
+  untilCorrected?(stored: Service): Promise<void> | undefined;
 }
 
 interface Refusal {
@@ -212,5 +213,6 @@ function catalogOf(entry: Entry, isStale: boolean, corrections: ClientCatalogPar
     freshness: () => ({ ageMs: subscription.ageMs, isStale: isStale || entry.state === "removed", isBehind: false }),
     isPublic: () => true,
     corrected: (stored) => corrections.corrected(stored),
+    untilCorrected: (stored) => corrections.untilCorrected(stored),
   };
 }

@@ -99,7 +99,7 @@ export function clientHandlers(parts: ClientParts) {
     "subscriber.acknowledge": async ({ query }, call) => {
       const { logId } = (await forward(call)) as OperationReply<"subscriber.acknowledge">;
       void noteFollowedService(parts, query, call);
-      return { logId, ...correctingField(parts.corrections) };
+      return { logId, ...(await correctingField(parts.corrections)) };
     },
     ...watchHandlers((call, signal) => watches.of({ secret: call.auth.caller.secret, signal })),
   };

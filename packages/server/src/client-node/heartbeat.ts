@@ -114,6 +114,11 @@ export class Heartbeat {
     return this.#last?.isLeaderWaiting ?? false;
   }
 
+  /** What the last reply has said about the last outage. */
+  get sinceOutageMs(): number | undefined {
+    return this.#last?.sinceOutageMs;
+  }
+
   /** Returns the time until the next turn of some routine work, which a few machines do every `smallMs`. */
   routineMs(smallMs: number): number {
     const factor = Math.min((this.machineCount ?? 0) / ROUTINE.machines, ROUTINE.factorMax);

@@ -4,6 +4,7 @@ import { type AdapterRelay, ANONYMOUS, drawHexId, type Finding, nodeTokenName } 
 import { checkNoSurplus } from "@dister/types/internal/arguments";
 import { Cache } from "../client-node/cache.ts";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
+import { clientCorrections } from "../client-node/client-corrections.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
 import { ClientReads } from "../client-node/client-reads.ts";
@@ -28,7 +29,7 @@ import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent } from "../features/agents/agent.ts";
 import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
-import { Corrections } from "../features/corrections/corrections.ts";
+import type { Corrections } from "../features/corrections/corrections.ts";
 import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
 import { hostProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
 import { DefaultTokenVerifier } from "../features/tokens/default-token.ts";
@@ -439,24 +440,6 @@ function clientDefaultToken(
     defaultToken: () => (isUnencrypted ? undefined : secret()),
     verifier: new DefaultTokenVerifier({ secret, rulesOf, heartbeat, isUnencrypted, clock }),
   };
-}
-
-function clientCorrections(
-  { outageStore, clock, rng, logger }: ClientComponents,
-  { agent, heartbeat, cache }: { agent: Agent; heartbeat: Heartbeat; cache: Cache },
-): Corrections {
-  return new Corrections({
-    checker: agent.checker,
-    zone: () => agent.zone,
-    machineCount: () => (heartbeat.machineCount ?? 0) + heartbeat.memberIds.length,
-    ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
-    isLeaderWaiting: () => heartbeat.isLeaderWaiting,
-    service: (name) => cache.newestService(name),
-    outageStore,
-    clock,
-    rng,
-    logger,
-  });
 }
 
 interface ClientAgentParts {

@@ -22,7 +22,7 @@ import { agentWrite } from "../features/agents/agent-write.ts";
 import { machineHandlers } from "../features/agents/handlers.ts";
 import { zoneHandlers } from "../features/agents/zone-handlers.ts";
 import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
-import { Corrections } from "../features/corrections/corrections.ts";
+import type { Corrections } from "../features/corrections/corrections.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { loopbackLocator } from "../features/health/loopback-checks.ts";
@@ -49,6 +49,7 @@ import type { Gateway } from "../gateway/gateway.ts";
 import { Reads } from "../gateway/reads.ts";
 import { stateVersionCheck } from "../gateway/state-version.ts";
 import type { Metrics } from "../metrics/metrics.ts";
+import type { LastOutage } from "../peers/client-messages.ts";
 import { CLIENT_HOLD_MS } from "../peers/client-messages.ts";
 import type { PeerHandlers } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
@@ -56,6 +57,7 @@ import { ForwardedRequests } from "../transport/forwarded.ts";
 import { HttpApi } from "../transport/http-api.ts";
 import { MemberAgents } from "./member-agents.ts";
 import { MemberBackend } from "./member-backend.ts";
+import { memberCorrections } from "./member-corrections.ts";
 import type { MemberSettings, NodeComponents } from "./node-components.ts";
 
 /** The parts of a member that exist without its API. */
@@ -106,7 +108,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { requiresTokens } = options.api;
   const { group } = identity.current;
   const serviceReads = memberServiceReads(state, reads);
-  const corrections = memberCorrections(components, { member, agents });
+  const corrections = memberCorrections(components, cluster, agents);
   const zones = new CallerZones(components, () => agents.own.preferredZone);
   const machineParts = { self: self.id, state, members, reads, writes, transport, network, propagation };
   const onAcknowledge = noteFollowedService.bind(undefined, { reads: serviceReads, corrections });
@@ -156,7 +158,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const defaultToken = () => (control.authorizer.isOn ? options.api.defaultToken?.() : undefined);
   const tokenUse = { authorizer: control.authorizer, defaultToken };
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, { ...options.api, defaultToken });
-  const served = { dispatcher, agents, clients, writes, members, subscriptions, propagation };
+  const served = { dispatcher, agents, clients, writes, members, subscriptions, propagation, corrections };
   const peerHandlers = memberPeerHandlers(components, cluster, served);
   const backendParts = { reads, control, writes, propagation, corrections, defaultToken, sealed, hasStateVersion };
   const backend = new MemberBackend({ ...components, ...cluster, ...backendParts });
@@ -184,13 +186,14 @@ interface PeerHandlerParts {
   readonly members: () => Membership["members"];
   readonly subscriptions: Subscriptions;
   readonly propagation: PropagationTracker;
+  readonly corrections: Corrections;
 }
 
 /** Returns the handlers for the calls that client nodes and other members make to the API. */
 function memberPeerHandlers(
   { state, scheduler, clock }: NodeComponents,
   { member, metrics, accounts }: ClusterParts,
-  { dispatcher, agents, clients, writes, members, subscriptions, propagation }: PeerHandlerParts,
+  { dispatcher, agents, clients, writes, members, subscriptions, propagation, corrections }: PeerHandlerParts,
 ) {
   const forwarded = new ForwardedRequests({
     dispatcher,
@@ -203,6 +206,10 @@ function memberPeerHandlers(
     adapter: (needsLeader) => agents.relayedTo(needsLeader),
     agents: agents.server,
   });
+  const lastOutage = async (): Promise<LastOutage> => {
+    await corrections.untilInformed();
+    return { sinceOutageMs: corrections.sinceOutageMs };
+  };
   return {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
     ...agents.handlers,
@@ -211,8 +218,10 @@ function memberPeerHandlers(
     "client.unsubscribe": ({ id }, _from, closed) => subscriptions.close(id, closed),
     "client.heartbeat": async (call, from, closed) => ({
       ...(await clients.heartbeat(call, from, closed)),
+      ...(await lastOutage()),
       memberIds: members().map(({ id }) => id),
     }),
+    "health.outage": lastOutage,
     "members.remove": async (names) => {
       await removeNodes(names, { membership: member.services.membership, members, state, writes });
       return state.appliedLogId();
@@ -236,28 +245,6 @@ function memberSubscribers(
     subscribers,
     propagation: new PropagationTracker({ ...parts, isRestarted: log.lastIndex() > 0 }),
   };
-}
-
-function memberCorrections(
-  { state, outageStore, clock, rng, logger }: NodeComponents,
-  { member, agents }: { member: MemberState; agents: MemberAgents },
-): Corrections {
-  return new Corrections({
-    checker: agents.own.checker,
-    zone: () => agents.own.zone,
-    // A member has a machine only if its agent runs.
-    machineCount: () => state.machineCount() + (member.current?.raft.membership.members.length ?? 0),
-    ageMs: () => member.freshness.ageMs,
-    isLeaderWaiting: () => {
-      agents.server.askLeader();
-      return agents.server.isLeaderWaiting;
-    },
-    service: (name) => (member.isRemoved ? undefined : state.service(name)),
-    outageStore,
-    clock,
-    rng,
-    logger,
-  });
 }
 
 function memberControl(

@@ -62,7 +62,7 @@ interface MemberBackendParts {
   readonly peers: Pick<Peers, "atLeader">;
   readonly reads: Reads;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
-  readonly corrections: Pick<Corrections, "corrected">;
+  readonly corrections: Pick<Corrections, "corrected" | "untilCorrected">;
   readonly sealed: Pick<SealedSecrets, "newToken" | "secretOf">;
   readonly hasStateVersion: HasStateVersion;
   readonly clock: Clock;
@@ -102,6 +102,10 @@ export class MemberBackend implements Backend {
 
   corrected(stored: Service): Service {
     return this.#parts.corrections.corrected(stored);
+  }
+
+  untilCorrected(stored: Service): Promise<void> | undefined {
+    return this.#parts.corrections.untilCorrected(stored);
   }
 
   hasStateVersion(version: number): Promise<boolean> {

@@ -63,8 +63,14 @@ export function untilHeartbeat(nowMs: number, id: string, periodMs: number): num
 export const REPORTED_PROBLEMS_MAX = 10;
 export const REPORTED_CHARS_MAX = 400;
 
+/** Tells a node that has just started whether it has missed an outage. */
+export interface LastOutage {
+  /** The milliseconds since a leader has returned. Present only while answers are still corrected. */
+  readonly sinceOutageMs?: number | undefined;
+}
+
 /** What a heartbeat tells a client node. No token is needed to get what it says about the cluster. */
-export interface HeartbeatReply {
+export interface HeartbeatReply extends LastOutage {
   readonly leader: NodeId;
   /** The log id that the server has applied. */
   readonly logId: LogId;

@@ -23,6 +23,7 @@ import {
   CLIENT_ATTEMPT_MS,
   HEARTBEAT_MS,
   type HeartbeatReply,
+  type LastOutage,
   REPORTED_CHARS_MAX,
   REPORTED_PROBLEMS_MAX,
 } from "./client-messages.ts";
@@ -250,6 +251,14 @@ export const PEER_CALLS = Object.freeze({
       asksForWait: z.literal(true).optional(),
     }),
     reply: reply<readonly string[] | { readonly wanted: readonly string[]; readonly isWaiting: true }>(),
+    timeoutMs: 1_000,
+  },
+  /** A member asks this once after its start. A leader of 0.6.0 does not know it. */
+  "health.outage": {
+    from: "member",
+    at: "leader",
+    request: z.null(),
+    reply: reply<LastOutage>(),
     timeoutMs: 1_000,
   },
   /** Sends reports for `ttl` checks. Replies with the log id of a state that includes the reports. */

@@ -134,6 +134,8 @@ export interface Backend {
    * `modifyIndex` of its own. The node may connect to the instances, so call this only for a caller that may read the service.
    */
   corrected?(stored: Service): Service;
+  /** Returns what an answer has to wait for if {@link corrected} has no results for a service yet. Usually, that is undefined. */
+  untilCorrected?(stored: Service): Promise<void> | undefined;
   /** Whether the cluster has reached a state version. */
   hasStateVersion(version: number): Promise<boolean>;
   /**

@@ -82,6 +82,7 @@ export class Server {
   #killed = Promise.withResolvers<void>();
   #isRetired = false;
   #savedOutage: SavedOutage | undefined;
+  #endedMs: number | undefined;
 
   constructor(parts: ServerParts, { member, cluster, log, state }: ServerData) {
     this.member = member;
@@ -121,7 +122,7 @@ export class Server {
       rpc: whileRunning(peer, host),
       network: NO_NETWORK,
       applicationRules,
-      outageStore: this.#outageStore(),
+      outageStore: this.#outageStore(host.clock.wallMs()),
       logger: NO_LOGGER,
       createApi: (parts) => (this.transport = new Transport(parts, host, address.ports.api)),
       minNode: 1,
@@ -152,6 +153,7 @@ export class Server {
   kill(hasPower = true): void {
     if (this.running === undefined) return;
     const { host, peer } = this.running;
+    this.#endedMs = host.clock.wallMs();
     host.isAlive = false;
     this.#killed.resolve();
     if (hasPower) void peer.close();
@@ -173,10 +175,10 @@ export class Server {
     await Promise.all(this.#stores.map((store) => store.close()));
   }
 
-  #outageStore(): OutageStore {
+  #outageStore(wallMs: number): OutageStore {
     const save = (outage: SavedOutage | undefined): void => {
       this.#savedOutage = outage;
     };
-    return { saved: this.#savedOutage, save };
+    return { saved: this.#savedOutage, downMs: this.#endedMs === undefined ? undefined : wallMs - this.#endedMs, save };
   }
 }

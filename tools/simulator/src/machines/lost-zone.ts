@@ -29,7 +29,7 @@ interface Asker {
 /**
  * A story of the workload `machines`: all packets to the majority of the servers are dropped, and usually those to the rest of their
  * zone too. Later, two instances on the other side die, of which one has a check. A server on that side may restart.
- * Then the sides meet again.
+ * Then the sides meet again. At the end, all servers and an agent may be down together.
  */
 export class LostZone {
   readonly #world: World;
@@ -127,8 +127,7 @@ export class LostZone {
     };
     const lateQuestions = this.#survivors.map(async (machine, at) => {
       const newcomer = newProcessOn(machine, LATE_SERVICE);
-      await newcomer.ask();
-      await this.#sleep(LIMITS_MS.firstQuestion + slowerMsOf(machine));
+      await this.#prepareInLargeFleet(machine, [newcomer]);
       await this.#expect("reunions", [newcomer], () => without([HOSTS.dying, home.address])(balanceOn(at)));
     });
     await this.#sleep(slowerMs);
@@ -137,6 +136,33 @@ export class LostZone {
     // The cluster cannot know that an instance without a check is dead.
     await this.#expect("reunions", askers, hasAgain(HOSTS.dying));
     this.#world.count(this.#isWholeZone ? "lost zones" : "lost majorities");
+    if (this.#world.simulation.random("missed outage").chance(0.5)) await this.#missOutage(home);
+  }
+
+  async #missOutage(machine: AgentMachine): Promise<void> {
+    const { cluster } = this.#world;
+    machine.killAgent();
+    await Promise.all(cluster.servers.map((server) => server.stop()));
+    await this.#sleep(LIMITS_MS.zone);
+    await Promise.all([machine.startAgent(), ...cluster.servers.map((server) => server.start())]);
+    await this.#sleep(LIMITS_MS.reunion);
+    const onMachine = [...askersOn(machine), newProcessOn(machine, LATE_SERVICE)];
+    const expected = () => ({ present: [HOSTS.lasting], absent: [HOSTS.dying] });
+    await this.#expect(
+      "reunions",
+      cluster.servers.map((server) => this.#askerOn(server)),
+      expected,
+    );
+    await this.#prepareInLargeFleet(machine, onMachine);
+    await this.#expect("reunions", onMachine, expected);
+    this.#world.count("missed outages");
+  }
+
+  /** In a large fleet, a client node may not connect at once to the ports of a service that it did not have in the outage. */
+  async #prepareInLargeFleet(machine: AgentMachine, askers: readonly Asker[]): Promise<void> {
+    if (machine.furtherCount === 0) return;
+    await Promise.all(askers.map(({ ask }) => ask()));
+    await this.#sleep(LIMITS_MS.firstQuestion + slowerMsOf(machine));
   }
 
   async #expect(

@@ -164,6 +164,22 @@ const BUGS: readonly PlantedBug[] = [
     replace: "const saved = undefined;",
   },
   {
+    name: "missed-outage-ignored",
+    bug: "a node that was down during an outage answers with the dead instances",
+    rule: "reunions",
+    file: "server/src/features/corrections/corrections.ts",
+    find: "onOutage: (sinceMs) => this.#joinOutage(sinceMs),",
+    replace: "onOutage: () => undefined,",
+  },
+  {
+    name: "first-answer-does-not-wait",
+    bug: "the first answer for a service after an outage has the dead instances",
+    rule: "reunions",
+    file: "server/src/features/corrections/outage.ts",
+    find: "return this.#firstTries.get(stored.name);",
+    replace: "return undefined;",
+  },
+  {
     name: "newcomer-ignores-corrections",
     bug: "a process that starts just after an outage gets the dead instances",
     rule: "reunions",

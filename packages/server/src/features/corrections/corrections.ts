@@ -4,10 +4,11 @@ import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { AFTER_RETURN_MS_MAX, overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
+import { type InquiryParts, OutageInquiry } from "./outage-inquiry.ts";
 import type { OutageStore, SavedOutage } from "./outage-store.ts";
 
 /** The age of the state from which a node corrects its answers, in milliseconds. An election takes far less. */
-const STALE_MS = 10_000;
+export const STALE_MS = 10_000;
 /** How often a node looks whether the outage is over, in milliseconds, if no answer shows that earlier. */
 const OUTAGE_TICK_MS = 500;
 /** A service that was asked for is watched in an outage that begins within this many milliseconds, and at most twice as many. */
@@ -19,13 +20,16 @@ const REPORTED_MAX = 20;
 const RECORD_MS = 10_000;
 const NO_CORRECTIONS: CorrectionsReport = { count: 0, instances: [] };
 
-interface CorrectionsParts extends OutageParts {
+export interface CorrectionsParts extends OutageParts {
   /** Milliseconds since this node's state was last known to be current; infinity if it never was. */
   readonly ageMs: () => number;
   /** Whether the leader says that it waits for machines that are reconnecting. */
   readonly isLeaderWaiting: () => boolean;
+  readonly askForOutage: InquiryParts["ask"];
   /** Returns the newest copy that this node has of a service. */
   readonly service: (name: string) => Service | undefined;
+  /** Returns the names of all its copies. A node that may not connect at the first question watches them all in an outage. */
+  readonly serviceNames?: () => ReadonlySet<string>;
   /** Without it, a restart ends the corrections. */
   readonly outageStore?: OutageStore | undefined;
   readonly logger: Logger;
@@ -35,12 +39,13 @@ interface CorrectionsParts extends OutageParts {
  * Corrects the answers of DNS and of balancing in an outage, by what the node can see itself.
  *
  * The node is *up to date* (it notes the names that it is asked for), in an *outage* (`#outage` is set), or *stopped*.
- * An outage begins when the state is stale, or goes on from before a restart. It lasts until the node is up to date again,
- * and a new leader has had the time to find the dead instances. No correction outlasts an outage.
+ * An outage begins when the state is stale, goes on from before a restart, or is one that the node has missed while it was down.
+ * It lasts until the node is up to date again, and a new leader has had the time to find the dead instances. No correction outlasts an outage.
  */
 export class Corrections {
   readonly #parts: CorrectionsParts;
   readonly #startMs: number;
+  readonly #inquiry: OutageInquiry;
   /** The names that were asked for since `#askedSinceMs`, and in the period before. */
   #asked = new Set<string>();
   #askedBefore = new Set<string>();
@@ -57,6 +62,11 @@ export class Corrections {
 
   constructor(parts: CorrectionsParts) {
     this.#parts = parts;
+    this.#inquiry = new OutageInquiry({
+      canAsk: () => parts.ageMs() < STALE_MS,
+      ask: parts.askForOutage,
+      onOutage: (sinceMs) => this.#joinOutage(sinceMs),
+    });
     this.#askedSinceMs = parts.clock.nowMs();
     const saved = parts.outageStore?.saved;
     this.#startMs = saved === undefined ? parts.clock.nowMs() : Number.NEGATIVE_INFINITY;
@@ -72,6 +82,24 @@ export class Corrections {
   /** Whether answers can differ from the stored state, now or after the next connections. */
   get isCorrecting(): boolean {
     return this.#currentOutage() !== undefined;
+  }
+
+  /** The milliseconds since the leader's return from an outage that is still corrected. A node that has missed it learns this. */
+  get sinceOutageMs(): number | undefined {
+    const sinceMs = this.#currentOutage()?.upToDateSinceMs;
+    return sinceMs === undefined ? undefined : Math.round(this.#parts.clock.nowMs() - sinceMs);
+  }
+
+  /** Resolves when a node that has just started knows whether it has missed an outage. Usually, the result is undefined. */
+  untilInformed(): Promise<void> | undefined {
+    return this.#inquiry.run();
+  }
+
+  /** Resolves when {@link corrected} has its first results for a service, within two seconds. Usually, the result is undefined. */
+  untilCorrected(stored: Service): Promise<void> | undefined {
+    const informed = this.untilInformed();
+    if (informed !== undefined) return informed.then(() => this.untilCorrected(stored));
+    return this.#currentOutage()?.untilTried(stored);
   }
 
   /** Returns a service as this node answers with it. Call it only for a caller that may read the service. */
@@ -96,6 +124,7 @@ export class Corrections {
 
   stop(): void {
     this.#timer?.cancel();
+    this.#inquiry.stop();
     this.#save();
     this.#outage?.end();
     this.#outage = undefined;
@@ -142,7 +171,7 @@ export class Corrections {
     const isUpToDate = this.#staleMs < STALE_MS;
     const wasUpToDate = outage.upToDateSinceMs !== undefined;
     if (isUpToDate === wasUpToDate) return;
-    outage.setUpToDate(isUpToDate);
+    outage.setUpToDateSince(isUpToDate ? this.#parts.clock.nowMs() : undefined);
     if (!isUpToDate) return this.#beginCorrecting(outage);
     this.#parts.logger.info("up to date again, still correcting answers by connections");
   }
@@ -159,23 +188,37 @@ export class Corrections {
 
   #tick(): void {
     const staleMs = this.#staleMs;
+    void this.#inquiry.run();
     this.#narrowOutage();
     if (this.#currentOutage() === undefined && staleMs >= STALE_MS && this.#isInUse) this.#beginOutage();
     if (this.#outage === undefined) this.#forgetOldNames();
     else this.#record();
-    const delayMs = this.#outage === undefined ? Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs) : OUTAGE_TICK_MS;
+    const isQuiet = this.#outage === undefined && this.#inquiry.isOver;
+    const delayMs = isQuiet ? Math.max(OUTAGE_TICK_MS, STALE_MS - staleMs) : OUTAGE_TICK_MS;
     this.#timer = this.#parts.clock.setTimer(delayMs, () => this.#tick());
   }
 
   #beginOutage(saved?: SavedOutage): void {
+    this.#beginCorrecting(this.#newOutage(saved));
+  }
+
+  #joinOutage(sinceMs: number): void {
+    if (this.#outage !== undefined) return;
+    this.#newOutage().setUpToDateSince(this.#parts.clock.nowMs() - sinceMs);
+    this.#parts.logger.info("started after an outage, correcting answers by connections");
+  }
+
+  #newOutage(saved?: SavedOutage): Outage {
     this.#outage = new Outage(this.#parts, () => --this.#lastIndex, saved);
     this.#savedChangeCount = undefined;
-    this.#beginCorrecting(this.#outage);
+    return this.#outage;
   }
 
   #beginCorrecting(outage: Outage): void {
-    this.#parts.logger.warn("the state is stale, correcting answers by own checks and connections");
+    const { logger, isOneOfFew, serviceNames } = this.#parts;
+    logger.warn("the state is stale, correcting answers by own checks and connections");
     outage.watch(this.#askedServices());
+    if (!isOneOfFew()) outage.watch(this.#servicesOf(serviceNames?.() ?? []));
     this.#logged = { report: NO_CORRECTIONS, atMs: this.#parts.clock.nowMs() };
   }
 
@@ -205,6 +248,10 @@ export class Corrections {
   }
 
   #askedServices(): Service[] {
-    return [...this.#asked.union(this.#askedBefore)].sort().flatMap((name) => this.#parts.service(name) ?? []);
+    return this.#servicesOf(this.#asked.union(this.#askedBefore));
+  }
+
+  #servicesOf(names: Iterable<string>): Service[] {
+    return [...names].sort().flatMap((name) => this.#parts.service(name) ?? []);
   }
 }

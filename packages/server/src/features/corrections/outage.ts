@@ -18,6 +18,8 @@ export interface OutageParts {
   readonly zone: () => string | undefined;
   /** The last known number of machines. */
   readonly machineCount: () => number;
+  /** True for a member, and in a small fleet. All such nodes together are too few to be a load on a port, even at one instant. */
+  readonly isOneOfFew: () => boolean;
   readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
 }
@@ -39,6 +41,8 @@ export class Outage {
   readonly #staleInstances = new Map<string, readonly ServiceInstance[]>();
   /** The same from before a restart, by service. A node that has just started may have no state, or an older one. */
   readonly #restored: ReadonlyMap<string, readonly SavedInstance[]>;
+  /** By service, the first connections for which its answers wait. */
+  readonly #firstTries = new Map<string, Promise<void>>();
   #upToDateSinceMs: number | undefined;
   #isOnlyForAgents = false;
 
@@ -64,8 +68,8 @@ export class Outage {
   }
 
   /** A node that is up to date goes on with its connections, but adds ports only for a further service, and has only the {@link keptCorrections}. */
-  setUpToDate(isUpToDate: boolean): void {
-    this.#upToDateSinceMs = isUpToDate ? this.#parts.clock.nowMs() : undefined;
+  setUpToDateSince(sinceMs: number | undefined): void {
+    this.#upToDateSinceMs = sinceMs;
     this.#isOnlyForAgents = false;
     this.#known.clear();
   }
@@ -78,10 +82,14 @@ export class Outage {
   /** Starts the connections to the instances of these services, first to those in the zone of this node. */
   watch(services: readonly Service[]): void {
     for (const { name, instances } of services) this.#staleInstances.set(name, instances);
-    const zone = this.#parts.zone();
-    const instances = services.flatMap((service) => service.instances);
-    const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
-    this.#ports.add(near.flatMap(watchedAddress), far.flatMap(watchedAddress));
+    const { near, far } = this.#addressesOf(services);
+    this.#ports.add(near, far);
+  }
+
+  /** Returns what an answer has to wait for: the first connections for a service that is new in this outage, if they start at once. */
+  untilTried(stored: Service): Promise<void> | undefined {
+    if (!this.#knows(stored.name)) this.#watchFurther(stored);
+    return this.#firstTries.get(stored.name);
   }
 
   /** Returns the same service object for as long as its corrections stay the same. */
@@ -93,7 +101,8 @@ export class Outage {
     const corrections = this.#correctionsOf(stored);
     const isSame = last !== undefined && areSame(last.corrections, corrections);
     const next = { service: isSame ? last.service : this.#apply(stored, corrections), corrections, atMs };
-    if (last === undefined && (this.#upToDateSinceMs === undefined || !this.#knows(stored.name))) this.watch([stored]);
+    if (!this.#knows(stored.name)) this.#watchFurther(stored);
+    else if (last === undefined && this.#upToDateSinceMs === undefined) this.watch([stored]);
     if (last === undefined && versions.size === VERSIONS_MAX) versions.delete(versions.keys().next().value!);
     versions.set(stored.modifyIndex, next);
     return next;
@@ -112,6 +121,25 @@ export class Outage {
 
   end(): void {
     this.#ports.stop();
+  }
+
+  #watchFurther(service: Service): void {
+    const { name } = service;
+    this.watch([service]);
+    if (!this.#parts.isOneOfFew()) return;
+    const { near, far } = this.#addressesOf([service]);
+    const tried = this.#ports.tryNow([...near, ...far])?.then(() => {
+      this.#firstTries.delete(name);
+      this.#known.delete(name);
+    });
+    if (tried !== undefined) this.#firstTries.set(name, tried);
+  }
+
+  #addressesOf(services: readonly Service[]): { near: Address[]; far: Address[] } {
+    const zone = this.#parts.zone();
+    const instances = services.flatMap((service) => service.instances);
+    const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
+    return { near: near.flatMap(watchedAddress), far: far.flatMap(watchedAddress) };
   }
 
   #knows(service: string): boolean {

@@ -2,6 +2,7 @@ import type { ProbeResult } from "@dister/health";
 import { canBeSeen } from "@dister/health/internal";
 import type { Clock, Rng, Timer } from "@dister/types";
 import { writtenAddress } from "@dister/types/internal/addresses";
+import { sleep } from "@dister/types/internal/timers";
 import { PacedQueue } from "../health/paced-queue.ts";
 import type { PortState } from "./correct.ts";
 import { measurePauses } from "./pause-meter.ts";
@@ -18,6 +19,8 @@ export const CONNECTIONS_PER_SECOND = 200;
 const PORTS_MAX = 10_000;
 /** How many connections a program that counts them may see at the usual pace. Each further one doubles the pause that follows it. */
 const SEEN_AT_FULL_PACE = 20;
+/** The wait of {@link PortWatch.tryNow}, in milliseconds: after the start of the last connection, in all, and between two looks at their results. */
+const FIRST_TRY = { lastMs: 300, allMs: 1_000, pollMs: 20 };
 
 export interface Address {
   readonly host: string;
@@ -34,8 +37,13 @@ export interface PortWatchParts {
 }
 
 interface Port {
+  readonly key: string;
   address: Address;
   state: PortState | undefined;
+  /** Whether a connection has started. */
+  isTried: boolean;
+  /** False while `state` is unknown, or only assumed. */
+  hasResult: boolean;
   /** The connections that the program can have counted. */
   seenCount: number;
   timer: Timer;
@@ -87,7 +95,25 @@ export class PortWatch {
   restore(address: Address, state: PortState): void {
     this.#add(address);
     const port = this.#ports.get(writtenAddress(address.host, address.port));
-    if (port !== undefined) this.#setState(port, state);
+    if (port === undefined) return;
+    port.hasResult = true;
+    this.#setState(port, state);
+  }
+
+  /**
+   * Tries those of the added ports at once that have no result yet, and resolves when they have had a moment to answer. The others then
+   * count as closed until they do. Returns undefined if there is nothing to wait for.
+   */
+  tryNow(addresses: readonly Address[]): Promise<void> | undefined {
+    const ports = addresses
+      .flatMap(({ host, port }) => this.#ports.get(writtenAddress(host, port)) ?? [])
+      .filter(({ hasResult }) => !hasResult);
+    for (const { key, timer, isTried } of ports) {
+      if (isTried) continue;
+      timer.cancel();
+      this.#queue.addUrgent(key);
+    }
+    return ports.length === 0 ? undefined : this.#awaitFirstResults(ports);
   }
 
   stop(): void {
@@ -105,6 +131,18 @@ export class PortWatch {
     return this.#parts.machineCount() * PERIOD_MS_PER_MACHINE || PERIOD_MS_MIN;
   }
 
+  /** Counts its own pauses, and not the time, so that a node that has stood still reads the results that have come meanwhile. */
+  async #awaitFirstResults(ports: readonly Port[]): Promise<void> {
+    const { lastMs, allMs, pollMs } = FIRST_TRY;
+    const isAwaited = ({ key, hasResult }: Port): boolean => !hasResult && this.#ports.has(key);
+    let endMs = lastMs;
+    for (let ms = 0; ms < endMs && ports.some(isAwaited); ms += pollMs) {
+      if (ports.some(({ isTried }) => !isTried)) endMs = Math.min(allMs, ms + pollMs + lastMs);
+      await sleep(this.#parts.clock, pollMs);
+    }
+    for (const port of ports) if (!port.hasResult) this.#setState(port, "closed");
+  }
+
   /** All machines notice an outage together, so the first connection has a random time. */
   #add(address: Address, waitMs = 0): void {
     const key = writtenAddress(address.host, address.port);
@@ -112,7 +150,15 @@ export class PortWatch {
     if (known !== undefined && address.countsConnections) known.address = address;
     if (known !== undefined || this.#ports.size >= PORTS_MAX) return;
     const timer = this.#plan(key, waitMs + this.#parts.rng.next() * this.#fleetPeriodMs);
-    this.#ports.set(key, { address, state: undefined, seenCount: 0, timer });
+    this.#ports.set(key, {
+      key,
+      address,
+      state: undefined,
+      isTried: false,
+      hasResult: false,
+      seenCount: 0,
+      timer,
+    });
   }
 
   #setState(port: Port, state: PortState | undefined): void {
@@ -131,11 +177,13 @@ export class PortWatch {
     if (port === undefined) return false;
     const { connect, clock } = this.#parts;
     const longestPause = port.address.countsConnections ? measurePauses(clock) : undefined;
+    port.isTried = true;
     port.timer = this.#plan(key, this.#periodMs);
     void connect(port.address).then((result) => {
       const pauseMs = longestPause?.();
       if (this.#ports.get(key) !== port) return;
-      this.#setState(port, stateAfter(result) ?? port.state);
+      this.#setState(port, stateAfter(result) ?? (port.hasResult ? port.state : undefined));
+      port.hasResult = true;
       if (!result.ok || pauseMs === undefined || !canBeSeen(pauseMs)) return;
       if (++port.seenCount <= SEEN_AT_FULL_PACE) return;
       port.timer.cancel();

@@ -8,6 +8,7 @@ export class PacedQueue {
   readonly #perStep: number;
   readonly #start: (key: string) => boolean;
   readonly #keys = new Set<string>();
+  readonly #urgent = new Set<string>();
   #timer: Timer | undefined;
 
   /** @param start - returns false if the key no longer needs any work. Such a key does not count toward the pace. */
@@ -18,12 +19,20 @@ export class PacedQueue {
   }
 
   add(key: string): void {
-    this.#keys.add(key);
+    if (!this.#urgent.has(key)) this.#keys.add(key);
+    this.#plan();
+  }
+
+  /** Adds a key, or moves it, before all keys of {@link add}. */
+  addUrgent(key: string): void {
+    this.#keys.delete(key);
+    this.#urgent.add(key);
     this.#plan();
   }
 
   clear(): void {
     this.#keys.clear();
+    this.#urgent.clear();
     this.#timer?.cancel();
     this.#timer = undefined;
   }
@@ -35,10 +44,12 @@ export class PacedQueue {
   #step(): void {
     this.#timer = undefined;
     let startedCount = 0;
-    for (const key of this.#keys) {
-      if (startedCount >= this.#perStep) return this.#plan();
-      this.#keys.delete(key);
-      if (this.#start(key)) startedCount++;
+    for (const keys of [this.#urgent, this.#keys]) {
+      for (const key of keys) {
+        if (startedCount >= this.#perStep) return this.#plan();
+        keys.delete(key);
+        if (this.#start(key)) startedCount++;
+      }
     }
   }
 }

@@ -30,7 +30,12 @@ class Bench {
     this.#handlers = balanceHandlers({
       ...parts,
       zones,
-      corrections: { corrected: (stored) => stored, isCorrecting: false },
+      corrections: {
+        corrected: (stored) => stored,
+        isCorrecting: false,
+        untilCorrected: () => undefined,
+        untilInformed: () => undefined,
+      },
     });
   }
 

@@ -13,7 +13,12 @@ import { foundService, type ServiceReads } from "./service-reads.ts";
 export interface BalanceParts {
   readonly reads: ServiceReads;
   /** Corrects a service in an outage. The instances keep their order, and the unchanged ones their identity. */
-  readonly corrections: { corrected(stored: Service): Service; readonly isCorrecting: boolean };
+  readonly corrections: {
+    readonly isCorrecting: boolean;
+    corrected(stored: Service): Service;
+    untilCorrected(stored: Service): Promise<void> | undefined;
+    untilInformed(): Promise<void> | undefined;
+  };
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly zones: CallerZones;
   readonly rng: Rng;
@@ -28,12 +33,19 @@ export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
   const balancers = new ServiceBalancers(rng, clock);
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
+  /** Reads a service again after the wait for its first corrections, because a drain can have come meanwhile. */
+  const read = async (name: string, call: Call) => {
+    const answer = await reads.service(name, "local", call);
+    const corrected = answer.value && corrections.untilCorrected(answer.value);
+    return corrected === undefined ? answer : corrected.then(() => reads.service(name, "local", call));
+  };
+
   const choose = async <T>(
     { name, policy, tags, meta, prefer, zone }: BalanceQuery,
     call: Call,
     use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
-    const answer = await reads.service(name, "local", call);
+    const answer = await read(name, call);
     call.accept(answer);
     const service = corrections.corrected(foundService(name, answer));
     const selection = { policy, tags, meta, prefer, zone: zones.of(call, zone) };
@@ -51,12 +63,12 @@ export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
     "balance.corrections": async ({ query: { name, events } }, call) => {
-      const answer = await reads.service(name, "local", call);
+      const answer = await read(name, call);
       call.accept(answer);
       const stored = foundService(name, answer);
       const changed = corrections.corrected(stored).instances.filter((one, at) => one !== stored.instances[at]);
       const items = changed.map(({ id, definedIndex, health }) => ({ id, definedIndex, health }));
-      const reply = { items, ...correctingField(corrections) };
+      const reply = { items, ...(await correctingField(corrections)) };
       if (!events || !answer.metadata?.stale) return reply;
       const watch = { target: { type: "service", name }, previous: false } as const;
       return { ...reply, events: serviceEvents(stored, answer.logId, watch) };
@@ -65,8 +77,9 @@ export function balanceHandlers(parts: BalanceParts): Handlers<"balance"> {
 }
 
 /** Returns the field of a reply that makes the library follow the corrections of this node. */
-export function correctingField({ isCorrecting }: BalanceParts["corrections"]): { isCorrecting?: true } {
-  return isCorrecting ? { isCorrecting } : {};
+export async function correctingField(corrections: BalanceParts["corrections"]): Promise<{ isCorrecting?: true }> {
+  await corrections.untilInformed();
+  return corrections.isCorrecting ? { isCorrecting: true } : {};
 }
 
 /** Returns the known addresses of a caller's machine. A proxy, or a client node that forwards the request, hides them. */

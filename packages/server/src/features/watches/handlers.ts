@@ -64,7 +64,7 @@ export function subscriberHandlers(parts: {
   readonly propagation: Pick<PropagationTracker, "list">;
   readonly reads: Pick<Reads, "ready">;
   readonly onAcknowledge: (query: OperationInput<"subscriber.acknowledge">["query"], call: Call) => unknown;
-  readonly correctingField: () => { isCorrecting?: true };
+  readonly correctingField: () => Promise<{ isCorrecting?: true }>;
 }): Handlers<"subscriber"> {
   return {
     "subscriber.list": ({ query }) => parts.propagation.list(query),
@@ -75,7 +75,7 @@ export function subscriberHandlers(parts: {
       const target = named ? ({ type: "named", name: service } as const) : serviceTarget(service);
       const query = { target, name, subscriber };
       const neededLogId = await parts.subscribers.acknowledge(query, leave ? undefined : { logId, busy }, call);
-      return { logId: neededLogId, ...parts.correctingField() };
+      return { logId: neededLogId, ...(await parts.correctingField()) };
     },
   };
 }

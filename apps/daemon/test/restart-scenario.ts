@@ -1,0 +1,40 @@
+// A program of outage-answers.e2e.test.ts, in which all nodes are down together. It prints each finding as a line of JSON.
+
+import { rmSync, statSync, utimesSync } from "node:fs";
+import { until } from "@dister/testing/internal";
+import { HOSTS, listen, putService, startNode } from "./outage-nodes.ts";
+
+/** Starts two servers and a client node. Resolves when they can answer, and before anybody has asked for a service. */
+async function startAll() {
+  const roles = [{ MinNode: 2 }, { MinNode: 2 }, { Role: "client" }] as const;
+  const nodes = await Promise.all(roles.map((role, at) => startNode(at, role)));
+  await until(() => nodes.every(({ node }) => node.node.notReady === undefined));
+  return nodes;
+}
+
+/** Stops all nodes, and moves the times of their last writes by this many milliseconds. */
+async function stopAll(nodes: Awaited<ReturnType<typeof startAll>>, shiftMs: number): Promise<void> {
+  await Promise.all(nodes.map(({ library }) => library.close()));
+  await Promise.all(nodes.map(({ node }) => node.stop()));
+  for (const path of ["node0/dister.db/state.db", "node1/dister.db/state.db"]) {
+    const time = new Date(statSync(path).mtimeMs + shiftMs);
+    utimesSync(path, time, time);
+  }
+  // The first answers must not come from what a node has seen before.
+  for (const at of nodes.keys()) rmSync(`node${at}/dister.db/outage.json`, { force: true });
+}
+
+const [, dying] = await Promise.all(HOSTS.map(listen));
+let nodes = await startAll();
+await until(async () => (await putService(nodes[0]!.node.url)).ok);
+dying!.close();
+for (const first of ["dns", "balance", "library"] as const) {
+  await stopAll(nodes, -600_000);
+  nodes = await startAll();
+  console.log(JSON.stringify({ [first]: await Promise.all(nodes.map(({ askers }) => askers[first]())) }));
+}
+// The restart counts as quick even on a slow machine, provided that the stop has written the state.
+await stopAll(nodes, 60_000);
+nodes = await startAll();
+console.log(JSON.stringify({ afterRestart: await Promise.all(nodes.map(({ askers }) => askers.dns())) }));
+process.exit(0);

@@ -88,6 +88,8 @@ test.runIf(canRun)("nodes that were all down leave out the dead instance from th
     { dns: atAllNodes("192.0.2.1") },
     { balance: atAllNodes("192.0.2.1") },
     { library: atAllNodes("192.0.2.1") },
+    { beforeLeader: atAllNodes("192.0.2.1") },
+    { alone: ["192.0.2.1"] },
     // A quick restart is no outage, and the cluster cannot know that an instance without a check is dead.
     { afterRestart: atAllNodes("192.0.2.1", "192.0.2.2") },
   ]);

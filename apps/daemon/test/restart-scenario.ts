@@ -4,19 +4,24 @@ import { rmSync, statSync, utimesSync } from "node:fs";
 import { until } from "@dister/testing/internal";
 import { HOSTS, listen, putService, startNode } from "./outage-nodes.ts";
 
-/** Starts two servers and a client node. Resolves when they can answer, and before anybody has asked for a service. */
-async function startAll() {
+/** Starts two servers and a client node. */
+function start() {
   const roles = [{ MinNode: 2 }, { MinNode: 2 }, { Role: "client" }] as const;
-  const nodes = await Promise.all(roles.map((role, at) => startNode(at, role)));
+  return Promise.all(roles.map((role, at) => startNode(at, role)));
+}
+
+/** Resolves when all nodes can answer, and before anybody has asked for a service. */
+async function startAll() {
+  const nodes = await start();
   await until(() => nodes.every(({ node }) => node.node.notReady === undefined));
   return nodes;
 }
 
-/** Stops all nodes, and moves the times of their last writes by this many milliseconds. */
+/** Stops all nodes, and moves the times at which they have last run by this many milliseconds. */
 async function stopAll(nodes: Awaited<ReturnType<typeof startAll>>, shiftMs: number): Promise<void> {
   await Promise.all(nodes.map(({ library }) => library.close()));
   await Promise.all(nodes.map(({ node }) => node.stop()));
-  for (const path of ["node0/dister.db/state.db", "node1/dister.db/state.db"]) {
+  for (const path of ["node0/dister.db/running", "node1/dister.db/running"]) {
     const time = new Date(statSync(path).mtimeMs + shiftMs);
     utimesSync(path, time, time);
   }
@@ -33,7 +38,19 @@ for (const first of ["dns", "balance", "library"] as const) {
   nodes = await startAll();
   console.log(JSON.stringify({ [first]: await Promise.all(nodes.map(({ askers }) => askers[first]())) }));
 }
-// The restart counts as quick even on a slow machine, provided that the stop has written the state.
+await stopAll(nodes, -600_000);
+nodes = await start();
+console.log(JSON.stringify({ beforeLeader: await Promise.all(nodes.map(({ askers }) => askers.library())) }));
+await stopAll(nodes, -600_000);
+const alone = await startNode(0, { MinNode: 2 });
+let hosts: string[] = [];
+await until(async () => {
+  hosts = await alone.askers.balance();
+  return hosts.length > 0;
+});
+console.log(JSON.stringify({ alone: hosts }));
+nodes = [alone, await startNode(1, { MinNode: 2 })];
+// The restart counts as quick even on a slow machine.
 await stopAll(nodes, 60_000);
 nodes = await startAll();
 console.log(JSON.stringify({ afterRestart: await Promise.all(nodes.map(({ askers }) => askers.dns())) }));

@@ -42,7 +42,11 @@ export class Node {
   /** What the leader replies to the question about the last outage. */
   askForOutage = async (): Promise<number | undefined> => undefined;
 
-  constructor(service: Service, { seed = 1, machineCount = 3, isMember = false } = {}, saved?: SavedOutage) {
+  constructor(
+    service: Service,
+    { seed = 1, machineCount = 3, isMember = false, downMs = 0 } = {},
+    saved?: SavedOutage,
+  ) {
     this.saved = saved;
     const { clock } = this;
     const startMs = clock.nowMs();
@@ -66,6 +70,7 @@ export class Node {
       service: () => this.service,
       outageStore: {
         saved,
+        downMs,
         save: (outage) => {
           this.saved = outage;
         },

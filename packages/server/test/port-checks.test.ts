@@ -196,6 +196,28 @@ describe("a leader that has never reached the port of a silent agent", () => {
   });
 });
 
+test.each([
+  { ttl: "lease", ttlMs: 60_000, isAwaited: true },
+  { ttl: "check", ttlMs: 60_000, isAwaited: true },
+  { ttl: "lease", ttlMs: 3_600_000, isAwaited: false },
+  { ttl: "check", ttlMs: 3_600_000, isAwaited: false },
+])("a new leader says that it waits for a $ttl of $ttlMs ms: $isAwaited", async ({ ttl, ttlMs, isAwaited }) => {
+  const withTtl: Setup["instances"] = async (bench) => [
+    ttl === "lease"
+      ? { lease: await bench.write({ type: "leaseAdd", lease: { ttlMs } }) }
+      : { checks: [{ type: "ttl", ttlMs }] as InstanceSpec["checks"] },
+  ];
+  const { bench, beat } = await machine({ instances: withTtl });
+  const isWaiting = (): boolean => "isWaiting" in bench.leader.heard({ agents: [], reports: [], asksForWait: true });
+  if (ttl === "check") await bench.report({ name: "web", id: "1", status: "passing" });
+  expect(isWaiting()).toBe(false);
+  await bench.elect();
+  await beat(59_000);
+  expect(isWaiting()).toBe(isAwaited);
+  await beat(2_000);
+  expect(isWaiting()).toBe(false);
+});
+
 test("a server that starts tries a port of each service before the many ports of one", async () => {
   const { bench } = await machine({ instances: () => Array.from({ length: 300 }, () => ({})) });
   await bench.register({ name: "zulu", instances: [{ host: "192.0.2.1", port: 9_000, agent: AGENT, checks: [] }] });

@@ -64,6 +64,7 @@ import { DefaultTokenFile } from "./default-token-file.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
 import { OutageFile } from "./outage-file.ts";
+import { RunningFile } from "./running-file.ts";
 
 const MEMORY = memoryBudget();
 
@@ -219,7 +220,9 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
   const host = hostOf(config, peers, tls);
-  const outageStore = await OutageFile.open(directory, { clock, logger });
+  const runningFile = role === ROLE.client ? undefined : await RunningFile.open(directory, clock);
+  closers.push(() => runningFile?.close());
+  const outageStore = await OutageFile.open(directory, { clock, logger, downMs: runningFile?.downMs });
   closers.push(() => outageStore.close());
   const scheduler = new TurnScheduler(clock);
   const system = { network: machineNetwork, clock, scheduler, rng, logger };

@@ -80,18 +80,3 @@ test("a write that has failed is repeated with the next save", async () => {
   await file.close();
   expect([(await open()).saved, warnings.length]).toEqual([OUTAGE, 1]);
 });
-
-test("the time for which a member was down counts from the last write to its state", async () => {
-  const { directory, open } = setUp();
-  expect((await open()).downMs).toBeUndefined();
-  const nowMs = Date.now();
-  for (const [name, agoMs] of [
-    ["state.db", 600_000],
-    ["state.db-wal", 100_000],
-  ] as const) {
-    const path = join(directory, name);
-    writeFileSync(path, "");
-    utimesSync(path, new Date(nowMs - agoMs), new Date(nowMs - agoMs));
-    expect((await open()).downMs).toBeCloseTo(agoMs, -5);
-  }
-});

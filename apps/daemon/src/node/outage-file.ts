@@ -35,6 +35,7 @@ const checkOutage = accepts.fields<SavedOutage>({
 interface OutageFileParts {
   readonly clock: Pick<Clock, "wallMs">;
   readonly logger: Logger;
+  readonly downMs?: OutageStore["downMs"];
 }
 
 /**
@@ -43,7 +44,7 @@ interface OutageFileParts {
  */
 export class OutageFile implements OutageStore {
   saved: SavedOutage | undefined;
-  downMs: number | undefined;
+  readonly downMs: number | undefined;
   readonly #path: string;
   readonly #parts: OutageFileParts;
   #wanted = NOTHING;
@@ -54,13 +55,12 @@ export class OutageFile implements OutageStore {
   private constructor(path: string, parts: OutageFileParts) {
     this.#path = path;
     this.#parts = parts;
+    this.downMs = parts.downMs;
   }
 
-  /** @param directory - the data directory, whose state must not be open yet. */
+  /** @param directory - the data directory. */
   static async open(directory: string, parts: OutageFileParts): Promise<OutageFile> {
     const file = new OutageFile(join(directory, OUTAGE_NAME), parts);
-    const lastMs = await lastWriteMs(directory);
-    file.downMs = lastMs === undefined ? undefined : parts.clock.wallMs() - lastMs;
     if (!existsSync(file.#path)) return file;
     file.saved = await file.#read().catch((error: Error) => file.#warn(error));
     if (file.saved === undefined) file.save(undefined);
@@ -97,11 +97,4 @@ export class OutageFile implements OutageStore {
   #warn({ message }: Error): undefined {
     this.#parts.logger.warn("the file of the outage is unusable", { reason: message });
   }
-}
-
-/** Returns when the state was last written. SQLite writes to the second file, and a stop copies that into the first. */
-async function lastWriteMs(directory: string): Promise<number | undefined> {
-  const files = await Promise.allSettled(["state.db", "state.db-wal"].map((name) => stat(join(directory, name))));
-  const timesMs = files.flatMap((file) => (file.status === "fulfilled" ? [file.value.mtimeMs] : []));
-  return timesMs.length === 0 ? undefined : Math.max(...timesMs);
 }

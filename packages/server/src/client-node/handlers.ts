@@ -97,9 +97,10 @@ export function clientHandlers(parts: ClientParts) {
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
     "balance.corrections": cached<"balance.corrections">(services["balance.corrections"]),
     "subscriber.acknowledge": async ({ query }, call) => {
-      const { logId } = (await forward(call)) as OperationReply<"subscriber.acknowledge">;
+      const reply = (await forward(call)) as OperationReply<"subscriber.acknowledge">;
       void noteFollowedService(parts, query, call);
-      return { logId, ...(await correctingField(parts.corrections)) };
+      // The server's word on corrections stays, because this node learns of a missed outage only with its first heartbeat.
+      return { ...reply, ...(await correctingField(parts.corrections)) };
     },
     ...watchHandlers((call, signal) => watches.of({ secret: call.auth.caller.secret, signal })),
   };

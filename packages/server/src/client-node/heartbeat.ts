@@ -109,7 +109,7 @@ export class Heartbeat {
     return this.#last?.machineCount;
   }
 
-  /** True if the last reply has said that the leader waits for machines that are reconnecting. */
+  /** True if the last reply has said that the leader waits for machines or programs that may be dead. */
   get isLeaderWaiting(): boolean {
     return this.#last?.isLeaderWaiting ?? false;
   }

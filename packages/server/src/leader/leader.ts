@@ -25,7 +25,8 @@ export class Leader {
     this.#presence.heard(request.agents);
     const wanted = this.checks.receiveReports(request);
     this.leases.renewAgents(request.agents);
-    return request.asksForWait && this.leases.isWaiting ? { wanted, isWaiting: true } : wanted;
+    const isWaiting = request.asksForWait && (this.leases.isWaiting || this.checks.isWaiting);
+    return isWaiting ? { wanted, isWaiting } : wanted;
   }
 
   /** Handles `lease.renew`; see {@link LeaseKeeper.renew}. */

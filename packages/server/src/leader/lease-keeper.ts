@@ -12,7 +12,7 @@ import {
   type Timer,
 } from "@dister/types";
 import type { MachineChange, ServiceChange } from "@dister/types/internal";
-import { overdueMsMax } from "../peers/overdue-leases.ts";
+import { AWAITED_TTL_MS_MAX, overdueMsMax } from "../peers/overdue-leases.ts";
 import type { Presence } from "./presence.ts";
 import { ReturningAgents } from "./returning-agents.ts";
 import type { Term } from "./term.ts";
@@ -91,6 +91,8 @@ export class LeaseKeeper {
   readonly #ofInstance = new Map<string, Set<LeaseId>>();
   /** Leases whose end is being written. */
   readonly #ending = new Set<LeaseId>();
+  /** The leases of agents and instances from before this term that have not been renewed in it. */
+  readonly #unrenewed = new Set<LeaseId>();
   #timer: Timer | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
   /** The latest time to which the end of a TTL was postponed. */
@@ -105,9 +107,9 @@ export class LeaseKeeper {
     void this.#start();
   }
 
-  /** True while a TTL that has run out may be waiting for the fleet. */
+  /** True while a lease from before this term may be that of a dead instance, or a TTL that has run out may be waiting for the fleet. */
   get isWaiting(): boolean {
-    return this.#clock.nowMs() <= this.#graceEndMs;
+    return this.#unrenewed.size > 0 || this.#clock.nowMs() <= this.#graceEndMs;
   }
 
   /** Renews leases on the leader, for the call `lease.renew`. A majority must already have confirmed that this node still leads. */
@@ -120,8 +122,10 @@ export class LeaseKeeper {
         throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
       return lease;
     });
-    for (const { id, ttlMs } of leases)
+    for (const { id, ttlMs } of leases) {
       expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, this.#clock.nowMs() + ttlMs));
+      this.#unrenewed.delete(id);
+    }
     // Write the renewal of each lease that has a deadline in the log. Otherwise, the next leader would end it at that deadline.
     const logged = leases.filter(({ endsAtMs }) => endsAtMs !== undefined);
     await Promise.all(logged.map(({ id }) => this.#renewals.write(id)));
@@ -198,8 +202,12 @@ export class LeaseKeeper {
     });
     term.onEnd(state.onChange((event) => this.#stateChanged(event)));
     const logTimeMs = gateway.logClock.nowMs();
-    for (const lease of state.leases())
-      this.#add(lease, lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs);
+    for (const lease of state.leases()) {
+      const { id, ttlMs, endsAtMs } = lease;
+      this.#add(lease, endsAtMs ? timeLeftMs(endsAtMs, logTimeMs) : ttlMs);
+      const hasInstances = state.agentOfLease(id) !== undefined || state.leaseInstanceCount(id) > 0;
+      if (hasInstances && ttlMs > 0 && ttlMs <= AWAITED_TTL_MS_MAX) this.#unrenewed.add(id);
+    }
     for (const { name, delayedUntilMs } of state.locks()) this.#lockChanged(name, delayedUntilMs);
     // Search for expired leases at once, because this term can be short.
     await this.#endDue();
@@ -216,6 +224,7 @@ export class LeaseKeeper {
   #leaseChanged(id: LeaseId, lease: Lease | null): void {
     if (lease === null) {
       this.#expiresMs.delete(id);
+      this.#unrenewed.delete(id);
       for (const key of instanceKeys(this.#dependent.get(id))) {
         const leases = this.#ofInstance.get(key);
         if (leases?.delete(id) && leases.size === 0) this.#ofInstance.delete(key);

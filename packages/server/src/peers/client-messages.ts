@@ -85,6 +85,6 @@ export interface HeartbeatReply extends LastOutage {
   readonly agent: AgentAnswer | null;
   /** The number of machines in the cluster, by which a client node paces its routine calls. */
   readonly machineCount: number;
-  /** Present while the leader waits for machines that are reconnecting, and has not yet judged them. */
+  /** Present while the leader waits for machines or programs, and has not yet judged them. */
   readonly isLeaderWaiting?: true | undefined;
 }

@@ -239,8 +239,8 @@ export const PEER_CALLS = Object.freeze({
   },
   /**
    * Names the agents that have sent a heartbeat to the caller since its last call, and carries the check results of agents. The leader
-   * renews the leases, and replies with those of the agents from which it has no results. While it waits for machines that are
-   * reconnecting, it also says that. A member of 0.6.0 expects only the list, and does not send `asksForWait`.
+   * renews the leases, and replies with those of the agents from which it has no results. While it waits for machines or
+   * programs that may be dead, it also says that. A member of 0.6.0 expects only the list, and does not send `asksForWait`.
    */
   "health.heartbeats": {
     from: "member",

@@ -168,8 +168,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a node that was down during an outage answers with the dead instances",
     rule: "reunions",
     file: "server/src/features/corrections/corrections.ts",
-    find: "onOutage: (sinceMs) => this.#joinOutage(sinceMs),",
-    replace: "onOutage: () => undefined,",
+    find: "this.#joinOutage(sinceMs)",
+    replace: "undefined",
   },
   {
     name: "first-answer-does-not-wait",

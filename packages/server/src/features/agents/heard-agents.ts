@@ -50,7 +50,7 @@ export class HeardAgents {
     return this.#unreportedSinceMs === undefined ? 0 : this.#parts.clock.nowMs() - this.#unreportedSinceMs;
   }
 
-  /** True if the last reply of a leader has said that it waits for machines that are reconnecting. */
+  /** True if the last reply of a leader has said that it waits for machines or programs that may be dead. */
   get isLeaderWaiting(): boolean {
     return this.#isLeaderWaiting;
   }

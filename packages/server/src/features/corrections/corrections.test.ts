@@ -121,8 +121,8 @@ describe("when a node with a closed port is up to date again", () => {
     { machineCount: 250, waitS: 0, outS: 75 },
     { machineCount: 250, waitS: 40, outS: 75 },
     { machineCount: 250, waitS: 200, outS: 205 },
-    // The lease of 15 seconds, and 115 seconds for 100 machines. A longer wait is not for this outage.
-    { machineCount: 100, waitS: 200, outS: 130 },
+    // The lease of 15 seconds, and 445 seconds for 400 machines. A longer wait is not for this outage.
+    { machineCount: 400, waitS: 600, outS: 460 },
   ])(
     "if the leader of $machineCount machines waits for $waitS s, an instance with an agent stays out for $outS s",
     async ({ machineCount, waitS, outS }) => {
@@ -134,6 +134,26 @@ describe("when a node with a closed port is up to date again", () => {
         await node.pass(1_000);
       }
       expect(second).toBe(outS);
+    },
+  );
+
+  test.each([
+    ["a lease", { lease: 7 }, []],
+    ["a ttl check", {}, [{ type: "ttl", ttlMs: 60_000 }]],
+  ])(
+    "an instance with %s stays out for as long as the leader waits, and one without returns",
+    async (_name, fields, checks) => {
+      const node = new Node(serviceAt([1, 2, 3], (port) => (port === 2 ? { checks } : {})));
+      change(node, 2, fields);
+      node.results.set(2, REFUSED).set(3, REFUSED);
+      node.ask();
+      await node.pass(16_000);
+      Object.assign(node, { isFresh: true, isLeaderWaiting: true });
+      await node.pass(60_000);
+      expect(node.ask()).toEqual([1, 3]);
+      node.isLeaderWaiting = false;
+      await node.pass(5_000);
+      expect(node.corrections.isCorrecting).toBe(false);
     },
   );
 

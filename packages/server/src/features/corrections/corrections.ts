@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Logger, Service, Timer } from "@dister/types";
 import type { CorrectionsReport } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
-import { AFTER_RETURN_MS_MAX, overdueMsMax } from "../../peers/overdue-leases.ts";
+import { AFTER_RETURN_MS_MAX, AWAITED_TTL_MS_MAX, overdueMsMax } from "../../peers/overdue-leases.ts";
 import { Outage, type OutageParts } from "./outage.ts";
 import { type InquiryParts, OutageInquiry } from "./outage-inquiry.ts";
 import type { OutageStore, SavedOutage } from "./outage-store.ts";
@@ -23,7 +23,7 @@ const NO_CORRECTIONS: CorrectionsReport = { count: 0, instances: [] };
 export interface CorrectionsParts extends OutageParts {
   /** Milliseconds since this node's state was last known to be current; infinity if it never was. */
   readonly ageMs: () => number;
-  /** Whether the leader says that it waits for machines that are reconnecting. */
+  /** Whether the leader says that it waits for a lease or a report from before its term, or for machines that are reconnecting. */
   readonly isLeaderWaiting: () => boolean;
   readonly askForOutage: InquiryParts["ask"];
   /** Returns the newest copy that this node has of a service. */
@@ -45,6 +45,8 @@ export interface CorrectionsParts extends OutageParts {
 export class Corrections {
   readonly #parts: CorrectionsParts;
   readonly #startMs: number;
+  /** The latest time at which the state can have been current before this start. */
+  readonly #lastRunMs: number;
   readonly #inquiry: OutageInquiry;
   /** The names that were asked for since `#askedSinceMs`, and in the period before. */
   #asked = new Set<string>();
@@ -65,11 +67,12 @@ export class Corrections {
     this.#inquiry = new OutageInquiry({
       canAsk: () => parts.ageMs() < STALE_MS,
       ask: parts.askForOutage,
-      onOutage: (sinceMs) => this.#joinOutage(sinceMs),
+      onReply: (sinceMs) => (sinceMs === undefined ? this.#endAssumedOutage() : this.#joinOutage(sinceMs)),
     });
     this.#askedSinceMs = parts.clock.nowMs();
     const saved = parts.outageStore?.saved;
     this.#startMs = saved === undefined ? parts.clock.nowMs() : Number.NEGATIVE_INFINITY;
+    this.#lastRunMs = this.#startMs - Math.max(0, parts.outageStore?.downMs ?? 0);
     if (saved === undefined) return;
     this.#asked = new Set(saved.instances.map(({ service }) => service));
     this.#beginOutage(saved);
@@ -99,6 +102,8 @@ export class Corrections {
   untilCorrected(stored: Service): Promise<void> | undefined {
     const informed = this.untilInformed();
     if (informed !== undefined) return informed.then(() => this.untilCorrected(stored));
+    // Before its first leader, a node notes an outage only when it is asked.
+    if (!this.#inquiry.isOver && this.#outage === undefined && this.#staleMs >= STALE_MS) this.#beginOutage();
     return this.#currentOutage()?.untilTried(stored);
   }
 
@@ -130,10 +135,10 @@ export class Corrections {
     this.#outage = undefined;
   }
 
-  /** A node that has just started gets the usual time to find a leader, unless it has stopped in an outage. */
+  /** A node that has just started gets the usual time to find a leader, less the time for which it was down, unless it has stopped in an outage. */
   get #staleMs(): number {
     const { ageMs, clock } = this.#parts;
-    return Math.min(ageMs(), clock.nowMs() - this.#startMs);
+    return Math.min(ageMs(), clock.nowMs() - this.#lastRunMs);
   }
 
   /** False while a node waits for its first leader, and nobody asks it for a service. That is no outage. */
@@ -145,19 +150,22 @@ export class Corrections {
   #currentOutage(): Outage | undefined {
     if (this.#outage === undefined) return undefined;
     this.#noteFreshness(this.#outage);
-    if (this.#hasLeaderWaited(this.#outage, overdueMsMax(this.#parts.machineCount()))) this.#endOutage();
+    const waitMsMax = Math.max(AWAITED_TTL_MS_MAX, overdueMsMax(this.#parts.machineCount()));
+    if (this.#hasLeaderWaited(this.#outage, waitMsMax)) this.#endOutage();
     return this.#outage;
   }
 
-  /** After a minute, the outage goes on only while the leader says that it waits, and an instance with an agent is corrected. */
+  /** After the default lease and the usual wait for a fleet, the outage goes on only for the instances that the leader can still wait for. */
   #narrowOutage(): void {
     if (this.#outage?.upToDateSinceMs === undefined) return;
-    const { clock, isLeaderWaiting } = this.#parts;
+    const { clock, isLeaderWaiting, machineCount, isOneOfFew } = this.#parts;
     if (isLeaderWaiting()) this.#leaderWaitedMs = clock.nowMs();
-    if (!this.#hasLeaderWaited(this.#outage, AFTER_RETURN_MS_MAX)) return;
-    this.#outage.keepOnlyForAgents();
+    if (!this.#hasLeaderWaited(this.#outage, Math.min(AFTER_RETURN_MS_MAX, overdueMsMax(machineCount())))) return;
+    this.#outage.keepOnlyAwaited();
     const hasJudged = clock.nowMs() - this.#staleMs >= this.#leaderWaitedMs + JUDGMENT_MS;
-    if (hasJudged || (this.#logged.report.count === 0 && this.report() === undefined)) this.#endOutage();
+    // A whole fleet must not go on connecting for nothing.
+    const isIdle = !isOneOfFew() && this.#logged.report.count === 0 && this.report() === undefined;
+    if (hasJudged || isIdle) this.#endOutage();
   }
 
   #endOutage(): void {
@@ -206,6 +214,11 @@ export class Corrections {
     if (this.#outage !== undefined) return;
     this.#newOutage().setUpToDateSince(this.#parts.clock.nowMs() - sinceMs);
     this.#parts.logger.info("started after an outage, correcting answers by connections");
+  }
+
+  /** A node that was down for long corrects until it finds a leader. If it soon finds one that had no outage, it has no reason to go on. */
+  #endAssumedOutage(): void {
+    if (this.#outage !== undefined && this.#parts.clock.nowMs() - this.#startMs < STALE_MS) this.#endOutage();
   }
 
   #newOutage(saved?: SavedOutage): Outage {

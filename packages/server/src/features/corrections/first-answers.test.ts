@@ -83,6 +83,20 @@ describe("a node that has just started", () => {
     expect([node.ask(), node.corrections.sinceOutageMs]).toEqual([[1, 2], undefined]);
   });
 
+  test.each([
+    { reply: 0, ports: [1] },
+    { reply: undefined, ports: [1, 2] },
+  ])(
+    "corrects before its first leader if it was down for long, and then follows the reply $reply",
+    async ({ reply, ports }) => {
+      const node = new Node(serviceAt([1, 2]), { downMs: 60_000 });
+      node.results.set(2, REFUSED);
+      expect((await node.answer()).ports).toEqual([1]);
+      Object.assign(node, { isFresh: true, askForOutage: async () => reply });
+      expect((await node.answer()).ports).toEqual(ports);
+    },
+  );
+
   test("asks once, and connects to nothing, if there was no outage", async () => {
     const ask = vi.fn(async () => undefined);
     const node = started(ask);

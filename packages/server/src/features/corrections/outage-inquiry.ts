@@ -5,7 +5,7 @@ export interface InquiryParts {
   readonly canAsk: () => boolean;
   /** Resolves with the milliseconds since the end of an outage that is still corrected, or with undefined. */
   readonly ask: () => Promise<number | undefined>;
-  readonly onOutage: (sinceMs: number) => void;
+  readonly onReply: (sinceMs: number | undefined) => void;
 }
 
 /** Finds out, once after the start of a node, whether the cluster has had an outage while the node was down. */
@@ -37,7 +37,7 @@ export class OutageInquiry {
   async #ask(): Promise<void> {
     try {
       const sinceMs = await this.#parts.ask();
-      if (sinceMs !== undefined && !this.#isOver) this.#parts.onOutage(sinceMs);
+      if (!this.#isOver) this.#parts.onReply(sinceMs);
       this.#isOver = true;
     } catch (error) {
       this.#hasFailed = true;

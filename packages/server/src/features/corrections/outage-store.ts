@@ -19,7 +19,7 @@ export interface SavedOutage {
 export interface OutageStore {
   /** Undefined unless the last process has ended in an outage. */
   readonly saved: SavedOutage | undefined;
-  /** For how long a member was down before this start, in milliseconds. After a crash, it counts from the last write. Undefined without a state. */
+  /** For how long a member was down before this start, in milliseconds. Undefined at its first start. */
   readonly downMs?: number | undefined;
   /** Replaces what is saved, without waiting for the disk. It is also called every ten seconds while nothing changes. */
   save(outage: SavedOutage | undefined): void;

@@ -2,6 +2,7 @@ import { checkKey, instanceKey, zoneOf } from "@dister/model/services";
 import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Checker } from "../health/checker.ts";
+import { hasTtl } from "../health/instances.ts";
 import { type Correction, correct, keptCorrections, type OwnResult, type PortState, type Seen } from "./correct.ts";
 import type { SavedInstance, SavedOutage } from "./outage-store.ts";
 import { type Address, PortWatch } from "./port-watch.ts";
@@ -44,7 +45,7 @@ export class Outage {
   /** By service, the first connections for which its answers wait. */
   readonly #firstTries = new Map<string, Promise<void>>();
   #upToDateSinceMs: number | undefined;
-  #isOnlyForAgents = false;
+  #isOnlyAwaited = false;
 
   /** @param nextIndex - returns a `modifyIndex` that no service has had. */
   constructor(parts: OutageParts, nextIndex: () => number, saved: SavedOutage | undefined) {
@@ -70,13 +71,13 @@ export class Outage {
   /** A node that is up to date goes on with its connections, but adds ports only for a further service, and has only the {@link keptCorrections}. */
   setUpToDateSince(sinceMs: number | undefined): void {
     this.#upToDateSinceMs = sinceMs;
-    this.#isOnlyForAgents = false;
+    this.#isOnlyAwaited = false;
     this.#known.clear();
   }
 
-  /** Ends the corrections of instances without an agent, until the state is stale again. A leader waits for none of these. */
-  keepOnlyForAgents(): void {
-    this.#isOnlyForAgents = true;
+  /** Ends the corrections of instances without an agent or a TTL, until the state is stale again. A leader waits for none of these. */
+  keepOnlyAwaited(): void {
+    this.#isOnlyAwaited = true;
   }
 
   /** Starts the connections to the instances of these services, first to those in the zone of this node. */
@@ -158,7 +159,7 @@ export class Outage {
     }));
     if (isStale) return all;
     const kept = keptCorrections(all, [...(this.#restored.get(name) ?? []), ...(this.#staleInstances.get(name) ?? [])]);
-    return this.#isOnlyForAgents ? kept.filter(({ instance }) => instance.agent !== undefined) : kept;
+    return this.#isOnlyAwaited ? kept.filter(({ instance }) => instance.agent !== undefined || hasTtl(instance)) : kept;
   }
 
   #triedInstances(service: string): SavedInstance[] {

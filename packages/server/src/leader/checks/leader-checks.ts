@@ -83,6 +83,11 @@ export class LeaderChecks {
     term.onEnd(stopListening);
   }
 
+  /** See {@link TtlChecks.isWaiting}. */
+  get isWaiting(): boolean {
+    return this.#ttlChecks.isWaiting;
+  }
+
   /** Handles `health.votes`. */
   receiveVotes(from: NodeId, { votes }: PeerRequest<"health.votes">): { wantsAll: boolean } {
     return { wantsAll: this.#aggregator.record(from, votes) };

@@ -1,6 +1,7 @@
 import { DisterError, LIMITS, type Logger, type StateReader, type Timer } from "@dister/types";
 import type { CheckState, StatusChange } from "@dister/types/internal";
 import type { Instances, KnownCheck } from "../../features/health/instances.ts";
+import { AWAITED_TTL_MS_MAX } from "../../peers/overdue-leases.ts";
 import type { LeaseKeeper } from "../lease-keeper.ts";
 import type { Term } from "../term.ts";
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../ttl-deadlines.ts";
@@ -45,6 +46,8 @@ export class TtlChecks {
   readonly #countdowns = new Map<string, Countdown>();
   /** The keys of the TTL checks that have a running timer, and whose deadline is also stored in the replicated state. */
   readonly #logged = new Set<string>();
+  /** Those of them whose TTL is short enough to say something about a program. */
+  readonly #awaited = new Set<string>();
   #isStarted = false;
 
   constructor(term: Term, parts: TtlChecksParts) {
@@ -66,6 +69,11 @@ export class TtlChecks {
     return this.#logged.size > 0;
   }
 
+  /** True while a check from before this term has had no report, and so may be that of a dead instance. */
+  get isWaiting(): boolean {
+    return this.#awaited.size > 0;
+  }
+
   reportCount(key: string): number {
     return this.#countdowns.get(key)?.reportCount ?? 0;
   }
@@ -85,9 +93,11 @@ export class TtlChecks {
     old?.timer.cancel();
     this.#countdowns.delete(key);
     this.#logged.delete(key);
+    this.#awaited.delete(key);
     if (known?.type !== "ttl") return;
     const { endsAtMs } = this.#stored(known);
     if (endsAtMs !== undefined) this.#logged.add(key);
+    if (endsAtMs !== undefined && known.definition.ttlMs! <= AWAITED_TTL_MS_MAX) this.#awaited.add(key);
     const { logClock } = this.#parts.gateway;
     const leftMs = endsAtMs === undefined ? known.definition.ttlMs! : timeLeftMs(endsAtMs, logClock.nowMs());
     const timer = this.#expireIn(key, leftMs);
@@ -167,6 +177,7 @@ export class TtlChecks {
     await this.#writes.write(change);
     if (countdown.pending === change) countdown.pending = undefined;
     this.#logged.delete(known.key);
+    this.#awaited.delete(known.key);
     const after = this.#parts.instances.check(known.key);
     if (after !== undefined && after.instance.health !== known.instance.health)
       logChange(this.#parts.logger, after, change.output ?? "");

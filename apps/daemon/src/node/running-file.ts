@@ -1,0 +1,53 @@
+import { stat, utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Clock, Timer } from "@dister/types";
+
+const RUNNING_NAME = "running";
+/** Well below the ten seconds from which the time without a leader is an outage. */
+const TOUCH_MS = 2_000;
+
+/**
+ * An empty file whose time of modification says when a member has last run, also after a crash.
+ * If it cannot be written, a quick restart only counts as a long one, so errors are ignored.
+ */
+export class RunningFile {
+  /** For how long the member was down before this start, in milliseconds. Undefined at its first start. */
+  readonly downMs: number | undefined;
+  readonly #path: string;
+  readonly #clock: Clock;
+  #timer: Timer | undefined;
+  #touching = Promise.resolve();
+  #isClosed = false;
+
+  private constructor(path: string, clock: Clock, lastMs: number | undefined) {
+    this.#path = path;
+    this.#clock = clock;
+    this.downMs = lastMs === undefined ? undefined : clock.wallMs() - lastMs;
+  }
+
+  /** @param directory - the data directory. */
+  static async open(directory: string, clock: Clock): Promise<RunningFile> {
+    const path = join(directory, RUNNING_NAME);
+    const last = await stat(path).catch(() => undefined);
+    if (last === undefined) await writeFile(path, "", { mode: 0o600 }).catch(() => undefined);
+    const file = new RunningFile(path, clock, last?.mtimeMs);
+    await file.#touch();
+    return file;
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    return this.#touching;
+  }
+
+  #plan(): void {
+    if (!this.#isClosed) this.#timer = this.#clock.setTimer(TOUCH_MS, () => (this.#touching = this.#touch()));
+  }
+
+  async #touch(): Promise<void> {
+    const now = new Date(this.#clock.wallMs());
+    await utimes(this.#path, now, now).catch(() => undefined);
+    this.#plan();
+  }
+}

@@ -42,7 +42,10 @@ export class RunningFile {
   }
 
   #plan(): void {
-    if (!this.#isClosed) this.#timer = this.#clock.setTimer(TOUCH_MS, () => (this.#touching = this.#touch()));
+    if (this.#isClosed) return;
+    this.#timer = this.#clock.setTimer(TOUCH_MS, () => {
+      this.#touching = this.#touch();
+    });
   }
 
   async #touch(): Promise<void> {

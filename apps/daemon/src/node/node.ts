@@ -220,9 +220,12 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
   const host = hostOf(config, peers, tls);
-  const runningFile = role === ROLE.client ? undefined : await RunningFile.open(directory, clock);
-  closers.push(() => runningFile?.close());
-  const outageStore = await OutageFile.open(directory, { clock, logger, downMs: runningFile?.downMs });
+  const runningFile = await RunningFile.open(directory, clock);
+  const outageStore = await OutageFile.open(directory, {
+    clock,
+    logger,
+    downMs: role === ROLE.client ? undefined : runningFile.downMs,
+  });
   closers.push(() => outageStore.close());
   const scheduler = new TurnScheduler(clock);
   const system = { network: machineNetwork, clock, scheduler, rng, logger };
@@ -256,6 +259,8 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const options = { ...memberOptions({ ...config, Peers }, api), api };
   const start = { fileSystem, directory, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
+  closers.push(() => runningFile.close());
+  await runningFile.start();
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
   logger.info("node started", { ...fields, api: url, ports: peers.ports() });
   return started(node, url, failed);

@@ -16,6 +16,7 @@ test("the time for which a member was down does not include the time in which it
   const { directory, clock } = setUp();
   const first = await RunningFile.open(directory, clock);
   expect(first.downMs).toBeUndefined();
+  await first.start();
   const startMs = clock.wallMs();
   await until(() => {
     clock.advance(2_000);
@@ -27,6 +28,7 @@ test("the time for which a member was down does not include the time in which it
   clock.advance(60_000);
   const second = await RunningFile.open(directory, clock);
   expect(second.downMs).toBe(clock.wallMs() - lastMs);
+  await second.start();
   expect(statSync(join(directory, "running")).mtimeMs).toBeCloseTo(clock.wallMs(), -1);
   await second.close();
 });
@@ -34,6 +36,7 @@ test("the time for which a member was down does not include the time in which it
 test("a file that cannot be written stops nothing", async () => {
   const { directory, clock } = setUp();
   const file = await RunningFile.open(join(directory, "missing"), clock);
+  await file.start();
   clock.advance(2_000);
   await file.close();
   expect(file.downMs).toBeUndefined();

@@ -29,10 +29,13 @@ export class RunningFile {
   static async open(directory: string, clock: Clock): Promise<RunningFile> {
     const path = join(directory, RUNNING_NAME);
     const last = await stat(path).catch(() => undefined);
-    if (last === undefined) await writeFile(path, "", { mode: 0o600 }).catch(() => undefined);
-    const file = new RunningFile(path, clock, last?.mtimeMs);
-    await file.#touch();
-    return file;
+    return new RunningFile(path, clock, last?.mtimeMs);
+  }
+
+  /** Call it when the member runs. A start that fails leaves the directory as it was. */
+  async start(): Promise<void> {
+    await writeFile(this.#path, "", { mode: 0o600 }).catch(() => undefined);
+    await this.#touch();
   }
 
   close(): Promise<void> {

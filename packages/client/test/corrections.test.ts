@@ -94,6 +94,21 @@ test("a process that starts just after an outage has its node's corrections from
   expect(service.correctionsCount).toBe(count);
 });
 
+test("the first choice has the corrections although an earlier question for them is still open", async () => {
+  const service = new FakeService();
+  for (const id of "ab") await service.set(id);
+  Object.assign(service, { failure: NO_LEADER, isDeaf: true });
+  const firstChoice = service
+    .connect()
+    .balancer("orders")
+    .then(({ instances }) => instances.map(({ id }) => id));
+  while (service.correctionsCount === 0) await service.pass(100);
+  const corrections = [{ id: "a", definedIndex: 1, health: "unreachable" }];
+  Object.assign(service, { failure: undefined, isDeaf: false, isCorrecting: true, corrections });
+  for (let step = 0; step < 50; step++) await service.pass(100);
+  expect(await firstChoice).toEqual(["b"]);
+});
+
 test("a process with several nodes takes stale instances only when its watch has had the time for all of them", async () => {
   const service = new FakeService();
   await service.set("a");

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { BalancingState, InstanceView, WatchEvent } from "@dister/types/internal";
@@ -29,6 +30,8 @@ export class FakeService {
   correctionsCount = 0;
   /** Whether the node says in its replies that it corrects its answers. */
   isCorrecting = false;
+  /** The questions for corrections that begin meanwhile never get a reply. */
+  isDeaf = false;
   /** Makes the questions for corrections fail, as while the node restarts. */
   isRestarting = false;
   /** Whether the node has the service, and names its zone, although its watches fail. */
@@ -115,6 +118,7 @@ export class FakeService {
     const correcting = this.isCorrecting ? { isCorrecting: true } : {};
     if (pathname.endsWith("/corrections")) {
       this.correctionsCount++;
+      if (this.isDeaf) await once(init!.signal!, "abort").then(() => init!.signal!.throwIfAborted());
       if (this.isRestarting) throw new TypeError("fetch failed");
       const isStale = this.failure !== undefined && searchParams.get("events") === "true";
       const reply = {

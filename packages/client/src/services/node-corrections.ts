@@ -43,7 +43,7 @@ export class NodeCorrections {
   #corrections: readonly Correction[] = [];
   #isNodeCorrecting = false;
   /** Ending it makes `run` go on at once. */
-  #pause: Scope | undefined;
+  #turn: Scope | undefined;
   /** The callers of `catchUp` that wait for the end of the next question. */
   readonly #waiting: (() => void)[] = [];
 
@@ -70,19 +70,22 @@ export class NodeCorrections {
   /** Call it when the node has said in another reply that it corrects its answers. Resolves when the table has the corrections. */
   catchUp(): Promise<void> {
     this.#isNodeCorrecting = true;
-    this.#pause?.end();
+    this.#turn?.end();
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const { platform, tasks } = this.#core;
     while (!signal.aborted) {
-      const isDue = this.#isNodeCorrecting || this.#corrections.length > 0 || this.#isStale;
-      const pauseMs = isDue ? await this.#ask(signal) : this.#staleAtMs - platform.clock.nowMs();
+      const turn = tasks.scope(signal);
+      this.#turn = turn;
+      const isDue = this.#isNodeCorrecting || this.#waiting.length + this.#corrections.length > 0 || this.#isStale;
+      const pauseMs = isDue ? await this.#ask(turn.signal) : this.#staleAtMs - platform.clock.nowMs();
+      // A question from before `catchUp` can be one that the node will never answer, or has answered without corrections.
+      if (turn.signal.aborted) continue;
       this.#endWaits();
-      this.#pause = tasks.scope(signal);
-      await sleep(platform.clock, pauseMs, this.#pause.signal);
-      this.#pause.end();
+      await sleep(platform.clock, pauseMs, turn.signal);
+      turn.end();
     }
     this.#endWaits();
   }
@@ -114,7 +117,7 @@ export class NodeCorrections {
       this.#table.apply(this.#corrections, this.#table.isLoading() ? events : undefined);
       return PAUSE_MS;
     } catch (error) {
-      this.#isNodeCorrecting &&= isRetryable(error);
+      this.#isNodeCorrecting &&= signal.aborted || isRetryable(error);
       return isRetryable(error) ? PAUSE_MS : REFUSED_MS;
     }
   }

@@ -1,8 +1,10 @@
 // A program of outage-answers.e2e.test.ts, in which all nodes are down together. It prints each finding as a line of JSON.
 
-import { rmSync, statSync, utimesSync } from "node:fs";
+import { existsSync, rmSync, utimesSync } from "node:fs";
 import { until } from "@dister/testing/internal";
 import { HOSTS, listen, putService, startNode } from "./outage-nodes.ts";
+
+const RUNNING_FILES = ["node0/dister.db/running", "node1/dister.db/running"];
 
 /** Starts two servers and a client node. */
 function start() {
@@ -21,10 +23,8 @@ async function startAll() {
 async function stopAll(nodes: Awaited<ReturnType<typeof startAll>>, shiftMs: number): Promise<void> {
   await Promise.all(nodes.map(({ library }) => library.close()));
   await Promise.all(nodes.map(({ node }) => node.stop()));
-  for (const path of ["node0/dister.db/running", "node1/dister.db/running"]) {
-    const time = new Date(statSync(path).mtimeMs + shiftMs);
-    utimesSync(path, time, time);
-  }
+  const time = new Date(Date.now() + shiftMs);
+  for (const path of RUNNING_FILES) utimesSync(path, time, time);
   // The first answers must not come from what a node has seen before.
   for (const at of nodes.keys()) rmSync(`node${at}/dister.db/outage.json`, { force: true });
 }
@@ -32,6 +32,7 @@ async function stopAll(nodes: Awaited<ReturnType<typeof startAll>>, shiftMs: num
 const [, dying] = await Promise.all(HOSTS.map(listen));
 let nodes = await startAll();
 await until(async () => (await putService(nodes[0]!.node.url)).ok);
+await until(() => RUNNING_FILES.every((path) => existsSync(path)));
 dying!.close();
 for (const first of ["dns", "balance", "library"] as const) {
   await stopAll(nodes, -600_000);

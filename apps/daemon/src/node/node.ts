@@ -260,7 +260,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const start = { fileSystem, directory, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
   closers.push(() => runningFile.close());
-  await runningFile.start();
+  runningFile.start();
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
   logger.info("node started", { ...fields, api: url, ports: peers.ports() });
   return started(node, url, failed);

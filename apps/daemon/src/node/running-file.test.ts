@@ -16,27 +16,25 @@ test("the time for which a member was down does not include the time in which it
   const { directory, clock } = setUp();
   const first = await RunningFile.open(directory, clock);
   expect(first.downMs).toBeUndefined();
-  await first.start();
+  first.start();
+  const path = join(directory, "running");
   const startMs = clock.wallMs();
   await until(() => {
     clock.advance(2_000);
-    const { mtimeMs } = statSync(join(directory, "running"));
-    return mtimeMs > startMs + 20_000 && mtimeMs <= clock.wallMs();
+    const lastMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    return lastMs > startMs + 20_000 && lastMs <= clock.wallMs();
   });
   await first.close();
-  const lastMs = statSync(join(directory, "running")).mtimeMs;
   clock.advance(60_000);
-  const second = await RunningFile.open(directory, clock);
-  expect(second.downMs).toBe(clock.wallMs() - lastMs);
-  await second.start();
-  expect(statSync(join(directory, "running")).mtimeMs).toBeCloseTo(clock.wallMs(), -1);
-  await second.close();
+  const { downMs } = await RunningFile.open(directory, clock);
+  expect(downMs).toBe(clock.wallMs() - statSync(path).mtimeMs);
+  expect(downMs).toBeGreaterThanOrEqual(60_000);
 });
 
 test("a file that cannot be written stops nothing", async () => {
   const { directory, clock } = setUp();
   const file = await RunningFile.open(join(directory, "missing"), clock);
-  await file.start();
+  file.start();
   clock.advance(2_000);
   await file.close();
   expect(file.downMs).toBeUndefined();

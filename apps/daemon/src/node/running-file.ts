@@ -32,10 +32,12 @@ export class RunningFile {
     return new RunningFile(path, clock, last?.mtimeMs);
   }
 
-  /** Call it when the member runs. A start that fails leaves the directory as it was. */
-  async start(): Promise<void> {
-    await writeFile(this.#path, "", { mode: 0o600 }).catch(() => undefined);
-    await this.#touch();
+  /** Plans the next touch. Even the first one waits, so that a start that fails leaves the directory as it was. */
+  start(): void {
+    if (this.#isClosed) return;
+    this.#timer = this.#clock.setTimer(TOUCH_MS, () => {
+      this.#touching = this.#touch().then(() => this.start());
+    });
   }
 
   close(): Promise<void> {
@@ -44,16 +46,10 @@ export class RunningFile {
     return this.#touching;
   }
 
-  #plan(): void {
-    if (this.#isClosed) return;
-    this.#timer = this.#clock.setTimer(TOUCH_MS, () => {
-      this.#touching = this.#touch();
-    });
-  }
-
   async #touch(): Promise<void> {
     const now = new Date(this.#clock.wallMs());
-    await utimes(this.#path, now, now).catch(() => undefined);
-    this.#plan();
+    await utimes(this.#path, now, now)
+      .catch(() => writeFile(this.#path, "", { mode: 0o600 }))
+      .catch(() => undefined);
   }
 }

@@ -288,6 +288,7 @@ async function keepOutage(fileSystem: FileSystem, paths: { from: string; to: str
   const target = fileSystem.open(paths.to, "create");
   try {
     target.writeAt([Buffer.from(JSON.stringify({ machineCount: 0, instances: [] } satisfies SavedOutage))], 0);
+    await target.datasync();
   } finally {
     target.close();
   }

@@ -202,9 +202,9 @@ export class LeaseKeeper {
     });
     term.onEnd(state.onChange((event) => this.#stateChanged(event)));
     const logTimeMs = gateway.logClock.nowMs();
-    for (const lease of state.leases()) {
-      const { id, ttlMs, endsAtMs } = lease;
-      this.#add(lease, endsAtMs ? timeLeftMs(endsAtMs, logTimeMs) : ttlMs);
+    for (const lease of state.leases())
+      this.#add(lease, lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs);
+    for (const { id, ttlMs } of state.leases()) {
       const hasInstances = state.agentOfLease(id) !== undefined || state.leaseInstanceCount(id) > 0;
       if (hasInstances && ttlMs > 0 && ttlMs <= AWAITED_TTL_MS_MAX) this.#unrenewed.add(id);
     }

@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import type { DiskLog } from "@dister/log";
 import { type Identity, IdentityFile } from "@dister/server";
-import type { SavedOutage } from "@dister/server/internal";
-import { drawSuccessorId } from "@dister/server/internal";
+import { drawSuccessorId, type SavedOutage } from "@dister/server/internal";
 import { decodeEntry, startIndex } from "@dister/store/internal";
 import {
   type Config,
@@ -245,10 +244,9 @@ async function build(
   const { nodeId, group } = identity;
   const directory = place.recoveringDraft;
   await copyFile(fileSystem, { from: join(place.directory, "state.db"), to: join(directory, "state.db") });
+  const outage = { from: join(place.directory, OUTAGE_NAME), to: join(directory, OUTAGE_NAME) };
   // The node also starts without this file, or with a part of it.
-  await keepOutage(fileSystem, { from: join(place.directory, OUTAGE_NAME), to: join(directory, OUTAGE_NAME) }).catch(
-    () => undefined,
-  );
+  await keepOutage(fileSystem, outage).catch(() => undefined);
   const after = await completeState(parts, join(directory, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
@@ -281,7 +279,6 @@ async function completeState(
   }
 }
 
-/** Copies a file, and syncs its content. The caller must sync the directory to make the name durable. */
 /** A recovery ends an outage, also one that this node has not seen because it was down. */
 async function keepOutage(fileSystem: FileSystem, paths: { from: string; to: string }): Promise<void> {
   if (fileSystem.exists(paths.from)) return copyFile(fileSystem, paths);
@@ -294,6 +291,7 @@ async function keepOutage(fileSystem: FileSystem, paths: { from: string; to: str
   }
 }
 
+/** Copies a file, and syncs its content. The caller must sync the directory to make the name durable. */
 async function copyFile(fileSystem: FileSystem, { from, to }: { from: string; to: string }): Promise<void> {
   const source = fileSystem.open(from, "read");
   const target = fileSystem.open(to, "create");

@@ -80,11 +80,15 @@ export class Outage {
     this.#isOnlyAwaited = true;
   }
 
-  /** Starts the connections to the instances of these services, first to those in the zone of this node. */
-  watch(services: readonly Service[]): void {
+  /** Starts the connections to the instances of these services, first to those in the zone of this node. @returns their addresses, in that order. */
+  watch(services: readonly Service[]): Address[] {
     for (const { name, instances } of services) this.#staleInstances.set(name, instances);
-    const { near, far } = this.#addressesOf(services);
-    this.#ports.add(near, far);
+    const zone = this.#parts.zone();
+    const instances = services.flatMap((service) => service.instances);
+    const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
+    const addresses = [near.flatMap(watchedAddress), far.flatMap(watchedAddress)] as const;
+    this.#ports.add(...addresses);
+    return addresses.flat();
   }
 
   /** Returns what an answer has to wait for: the first connections for a service that is new in this outage, if they start at once. */
@@ -126,21 +130,13 @@ export class Outage {
 
   #watchFurther(service: Service): void {
     const { name } = service;
-    this.watch([service]);
+    const addresses = this.watch([service]);
     if (!this.#parts.isOneOfFew()) return;
-    const { near, far } = this.#addressesOf([service]);
-    const tried = this.#ports.tryNow([...near, ...far])?.then(() => {
+    const tried = this.#ports.tryNow(addresses)?.then(() => {
       this.#firstTries.delete(name);
       this.#known.delete(name);
     });
     if (tried !== undefined) this.#firstTries.set(name, tried);
-  }
-
-  #addressesOf(services: readonly Service[]): { near: Address[]; far: Address[] } {
-    const zone = this.#parts.zone();
-    const instances = services.flatMap((service) => service.instances);
-    const { near = [], far = [] } = Object.groupBy(instances, (one) => (zoneOf(one) === zone ? "near" : "far"));
-    return { near: near.flatMap(watchedAddress), far: far.flatMap(watchedAddress) };
   }
 
   #knows(service: string): boolean {

@@ -46,6 +46,7 @@ class Bench extends OneService {
         self: "A",
         leases: { graceMs: () => 0 },
         isNewcomer: false,
+        isAfterOutage: () => false,
         raft: {
           status: () => ({
             role: this.leader === "A" ? "leader" : "follower",

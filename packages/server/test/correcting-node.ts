@@ -6,6 +6,7 @@ import type { Check } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal/timers";
 import { Corrections } from "../src/features/corrections/corrections.ts";
 import type { SavedOutage } from "../src/features/corrections/outage-store.ts";
+import { hasTtl } from "../src/features/health/instances.ts";
 import type { ObserverReport } from "../src/peers/member-messages.ts";
 import { serviceOf } from "./service-of.ts";
 
@@ -32,6 +33,8 @@ export class Node {
   vote: ObserverReport | undefined;
   isFresh = false;
   isLeaderWaiting = false;
+  /** The ids of the instances that the leader has heard, if this node can tell. */
+  readonly heard = new Set<string>();
   /** The age of the state while it is fresh. */
   ageMs = 0;
   readonly logged: unknown[] = [];
@@ -63,6 +66,8 @@ export class Node {
       zone: () => "here",
       machineCount: () => machineCount,
       isOneOfFew: () => isMember || machineCount <= LIMITS.smallClusterMachinesMax,
+      isAwaited: (_service, instance) =>
+        (instance.agent !== undefined || hasTtl(instance)) && !this.heard.has(instance.id),
       askForOutage: () => this.askForOutage(),
       serviceNames: () => new Set([this.service.name]),
       ageMs: () => (this.isFresh ? this.ageMs : Number.POSITIVE_INFINITY),

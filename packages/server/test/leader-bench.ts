@@ -38,6 +38,7 @@ export class LeaderBench {
   #leading!: WhileLeader<Leader>;
   #term = 1;
   #lastIndex = 0;
+  isAfterOutage = false;
 
   static async open(): Promise<LeaderBench> {
     const bench = new LeaderBench(await openStore({ path: ":memory:", logger: NO_LOGGER }));
@@ -123,7 +124,14 @@ export class LeaderBench {
     this.#health = health;
     const firstTerm = this.#term;
     this.#leading = new WhileLeader(raft, clock, (term) => {
-      return new Leader(term, { ...parts, gateway, health, scheduler, isNewcomer: this.#term === firstTerm });
+      return new Leader(term, {
+        ...parts,
+        gateway,
+        health,
+        scheduler,
+        isNewcomer: this.#term === firstTerm,
+        isAfterOutage: () => this.isAfterOutage,
+      });
     });
     health.start();
     this.#leading.start();

@@ -1,6 +1,7 @@
 import { LIMITS } from "@dister/types";
 import type { Agent } from "../features/agents/agent.ts";
 import { Corrections, type CorrectionsParts } from "../features/corrections/corrections.ts";
+import { hasTtl } from "../features/health/instances.ts";
 import type { Cache } from "./cache.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 
@@ -16,6 +17,8 @@ export function clientCorrections(
     isOneOfFew: () => (heartbeat.machineCount ?? Number.POSITIVE_INFINITY) <= LIMITS.smallClusterMachinesMax,
     ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
     isLeaderWaiting: () => heartbeat.isLeaderWaiting,
+    // A client node has no leases. But what a firewall hides from it is hidden from the programs on its machine too.
+    isAwaited: (_service, instance) => instance.agent !== undefined || hasTtl(instance),
     askForOutage: async () => heartbeat.sinceOutageMs,
     service: (name) => cache.newestService(name),
     serviceNames: () => cache.serviceNames(),

@@ -1,5 +1,6 @@
 import type { MemberState } from "../cluster/member-state.ts";
 import { Corrections, STALE_MS } from "../features/corrections/corrections.ts";
+import { isAwaited } from "../features/health/renewals.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { MemberAgents } from "./member-agents.ts";
 import type { NodeComponents } from "./node-components.ts";
@@ -25,6 +26,7 @@ export function memberCorrections(
       agents.server.askLeader();
       return agents.server.isLeaderWaiting;
     },
+    isAwaited: (service, instance) => isAwaited(state, service, instance),
     askForOutage: async () => {
       if (member.current?.raft.leader === self.id) return hasEndedOutage() ? 0 : undefined;
       return (await peers.atLeader("health.outage", null)).sinceOutageMs;

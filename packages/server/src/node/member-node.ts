@@ -455,7 +455,9 @@ export class MemberNode {
     const health = new HealthMonitor({ ...shared, peers, clock, rng }, this.#options.checks);
     const leading = new WhileLeader(raft, clock, (term) => {
       recordStateLimit(term, { raft, state, gateway, stateBytesMax: this.#options.gateway?.stateBytesMax });
-      return new Leader(term, { ...shared, gateway, health, isNewcomer: this.#events.history.isYoung(clock.nowMs()) });
+      const isNewcomer = this.#events.history.isYoung(clock.nowMs());
+      const isAfterOutage = (): boolean => this.#api.corrections.isCorrecting;
+      return new Leader(term, { ...shared, gateway, health, isNewcomer, isAfterOutage });
     });
     const comparison = new StateComparison(
       { self: self.id, raft, state, gateway, peers, isUp, clock, logger },

@@ -157,6 +157,15 @@ describe("when a node with a closed port is up to date again", () => {
     },
   );
 
+  test("an instance that the leader has heard returns after the usual time, although it waits for another", async () => {
+    const node = await upToDate();
+    change(node, 2, { agent: hexIdOf(new Uint8Array(8).fill(1)) });
+    node.isLeaderWaiting = true;
+    node.heard.add("p2");
+    await node.pass(24_000);
+    expect([node.ask(), node.corrections.isCorrecting]).toEqual([[1, 2], true]);
+  });
+
   test("an instance without an agent returns after 75 seconds, although the leader waits for a large fleet", async () => {
     const node = await upToDate(100);
     node.isLeaderWaiting = true;

@@ -2,7 +2,6 @@ import { checkKey, instanceKey, zoneOf } from "@dister/model/services";
 import type { Clock, Rng, Service, ServiceInstance } from "@dister/types";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Checker } from "../health/checker.ts";
-import { hasTtl } from "../health/instances.ts";
 import { type Correction, correct, keptCorrections, type OwnResult, type PortState, type Seen } from "./correct.ts";
 import type { SavedInstance, SavedOutage } from "./outage-store.ts";
 import { type Address, PortWatch } from "./port-watch.ts";
@@ -21,6 +20,8 @@ export interface OutageParts {
   readonly machineCount: () => number;
   /** True for a member, and in a small fleet. All such nodes together are too few to be a load on a port, even at one instant. */
   readonly isOneOfFew: () => boolean;
+  /** False if the leader waits for no sign of life from an instance, as far as this node can tell. */
+  readonly isAwaited: (service: string, instance: ServiceInstance) => boolean;
   readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
 }
@@ -75,7 +76,7 @@ export class Outage {
     this.#known.clear();
   }
 
-  /** Ends the corrections of instances without an agent or a TTL, until the state is stale again. A leader waits for none of these. */
+  /** Ends the corrections of the instances for which the leader does not wait, until the state is stale again. */
   keepOnlyAwaited(): void {
     this.#isOnlyAwaited = true;
   }
@@ -155,7 +156,7 @@ export class Outage {
     }));
     if (isStale) return all;
     const kept = keptCorrections(all, [...(this.#restored.get(name) ?? []), ...(this.#staleInstances.get(name) ?? [])]);
-    return this.#isOnlyAwaited ? kept.filter(({ instance }) => instance.agent !== undefined || hasTtl(instance)) : kept;
+    return this.#isOnlyAwaited ? kept.filter(({ instance }) => this.#parts.isAwaited(name, instance)) : kept;
   }
 
   #triedInstances(service: string): SavedInstance[] {

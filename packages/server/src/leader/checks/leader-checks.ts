@@ -35,6 +35,7 @@ export interface LeaderChecksParts {
   readonly health: HealthMonitor;
   readonly presence: Presence;
   readonly isNewcomer: PortChecksParts["isNewcomer"];
+  readonly isAfterOutage: PortChecksParts["isAfterOutage"];
   readonly leases: Pick<LeaseKeeper, "graceMs">;
   readonly scheduler: Scheduler;
   readonly logger: Logger;

@@ -1,11 +1,13 @@
 import { instanceKey, isAbsent, isInDoubt, passesOwnChecks } from "@dister/model/services";
-import type { LeaseId, Logger, ServiceInstance, StateReader, Timer } from "@dister/types";
+import type { LeaseId, Logger, StateReader, Timer } from "@dister/types";
 import type { PortChange, PortFailure, ServiceChange } from "@dister/types/internal";
 import type { Checker } from "../../features/health/checker.ts";
 import type { Instances, KnownInstance } from "../../features/health/instances.ts";
 import { PacedQueue } from "../../features/health/paced-queue.ts";
 import type { ReachablePorts } from "../../features/health/reachable-ports.ts";
+import { isUnrenewed } from "../../features/health/renewals.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
+import { AGENT_SILENT_MS } from "../../peers/agent-messages.ts";
 import type { Presence } from "../presence.ts";
 import type { Term } from "../term.ts";
 import type { HealthAggregator } from "./health-aggregator.ts";
@@ -24,7 +26,7 @@ const COALESCE_MS = 20;
 const AGAIN_MS = 100;
 
 export interface PortChecksParts {
-  readonly state: Pick<StateReader, "machineOfAgent" | "instancesOfAgent">;
+  readonly state: Pick<StateReader, "machineOfAgent" | "instancesOfAgent" | "instance" | "lease">;
   readonly gateway: Pick<Gateway, "writeAsLeader">;
   readonly instances: Pick<Instances, "get" | "keys">;
   readonly reachable: Pick<ReachablePorts, "has" | "hasBeside">;
@@ -34,6 +36,7 @@ export interface PortChecksParts {
   readonly presence: Pick<Presence, "listen" | "silentAgents" | "fallSilent" | "isMissing">;
   /** True if this server has known a leader only for a moment, as after an outage. It had no chance to reach the port of a dead machine. */
   readonly isNewcomer: boolean;
+  readonly isAfterOutage: () => boolean;
   readonly logger: Logger;
 }
 
@@ -49,6 +52,7 @@ interface Silence {
 /**
  * Runs on the leader, and connects to the ports of an agent's instances while that agent is silent. A kernel accepts connections
  * however busy its machine is, so a failure shows that the program or its machine is gone, long before the agent's lease ends.
+ * After an outage, each TTL starts anew, so it also connects once to the port of each program that has not renewed its own.
  *
  * A failure is first *found* (`#found`), and then *stored* as the instance's `portFailure` (`#stored`). It ends when the agent has
  * been heard and has reported the instance's checks anew, or when the instance renews a lease of its own.
@@ -60,7 +64,8 @@ export class PortChecks {
   /** The leases of the silent agents' instances that have not been renewed during the silence. */
   readonly #unrenewed = new Set<LeaseId>();
   readonly #queue: PacedQueue;
-  /** This set and the two below contain instances by their keys. */
+  /** This set and the three below contain instances by their keys. */
+  readonly #doubted = new Set<string>();
   readonly #connecting = new Set<string>();
   readonly #found = new Map<string, PortChange>();
   readonly #stored = new Set<string>();
@@ -79,6 +84,7 @@ export class PortChecks {
     for (const key of instances.keys()) this.#track(key);
     // A new leader gives each agent its full time, unless a port has already failed.
     for (const key of this.#stored) presence.fallSilent(instances.get(key)!.instance.agent!);
+    term.unpausedClock.setTimer(AGENT_SILENT_MS, () => this.#doubtUnrenewed());
   }
 
   leasesRenewed(ids: readonly LeaseId[]): void {
@@ -93,6 +99,17 @@ export class PortChecks {
     if (this.#parts.instances.get(key)?.instance.portFailure === undefined) return void this.#stored.delete(key);
     this.#stored.add(key);
     this.#plan(AGAIN_MS);
+  }
+
+  #doubtUnrenewed(): void {
+    const { instances, state, isAfterOutage } = this.#parts;
+    if (!isAfterOutage()) return;
+    for (const key of instances.keys()) {
+      const { service, instance } = instances.get(key)!;
+      if (instance.agent === undefined || !isUnrenewed(state, service, instance.id)) continue;
+      this.#doubted.add(key);
+      this.#queue.add(key);
+    }
   }
 
   #beginSilence(agent: string): void {
@@ -113,9 +130,9 @@ export class PortChecks {
   #round(agent: string, silence: Silence): void {
     const { state } = this.#parts;
     const clock = this.#term.unpausedClock;
-    const open = this.#instancesOf(agent).filter(({ instance }) => this.#isWorthChecking(instance));
+    const open = this.#instancesOf(agent).filter((known) => this.#isWorthChecking(known));
     if (open.length === 0 && state.machineOfAgent(agent)?.lease === undefined) return;
-    for (const { key } of open) this.#queue.add(key);
+    for (const { key } of open) this.#queue.addUrgent(key);
     const pauseMs = Math.max(PAUSE_MS_MIN, (clock.nowMs() - silence.sinceMs) / PAUSES_PER_SILENCE);
     silence.timer = clock.setTimer(pauseMs, () => this.#round(agent, silence));
   }
@@ -126,20 +143,26 @@ export class PortChecks {
   }
 
   /** Whether callers can get an instance for which nobody vouches. */
-  #isWorthChecking(instance: ServiceInstance): boolean {
+  #isWorthChecking(known: KnownInstance): boolean {
+    const { instance } = known;
     if (instance.away || instance.portFailure || isAbsent(instance)) return false;
-    return (passesOwnChecks(instance) || isInDoubt(instance)) && this.#isUnheard(instance);
+    return (passesOwnChecks(instance) || isInDoubt(instance)) && this.#isUnheard(known);
   }
 
-  /** Whether the agent of an instance is silent, and its program has renewed no lease since. */
-  #isUnheard({ agent = "", lease }: ServiceInstance): boolean {
-    return this.#silences.has(agent) && (lease === undefined || this.#unrenewed.has(lease));
+  /** Whether the agent of an instance is silent and its program has renewed no lease since, or the program is still in doubt. */
+  #isUnheard(known: KnownInstance): boolean {
+    const { agent = "", lease } = known.instance;
+    return (this.#silences.has(agent) && (lease === undefined || this.#unrenewed.has(lease))) || this.#isDoubted(known);
+  }
+
+  #isDoubted({ key, service, instance }: KnownInstance): boolean {
+    return this.#doubted.has(key) && isUnrenewed(this.#parts.state, service, instance.id);
   }
 
   #check(key: string): boolean {
     const { instances, reachable, checker } = this.#parts;
     const known = instances.get(key);
-    if (known === undefined || !this.#isWorthChecking(known.instance)) return false;
+    if (known === undefined || !this.#isWorthChecking(known)) return false;
     const wasReached = reachable.has(key);
     if (!(wasReached || this.#isProbablyLost(known)) || this.#connecting.has(key) || this.#found.has(key)) return false;
     const silence = this.#silences.get(known.instance.agent!);
@@ -148,15 +171,18 @@ export class PortChecks {
       this.#connecting.delete(key);
       if (this.#silences.get(known.instance.agent!) !== silence) return;
       if (failure === "refused") this.#fail(known, wasReached ? "refused" : "unreachable");
-      if (failure === "timeout" || failure === "unreachable") this.#fail(known, "unreachable");
+      // The machine of an agent that is heard would refuse the connection if only the program had ended.
+      const isLost = silence !== undefined && (failure === "timeout" || failure === "unreachable");
+      if (isLost) this.#fail(known, "unreachable");
     });
     return true;
   }
 
   /** A firewall rarely hides only some instances of a service. It still can, so a failure leaves such an instance a last resort. */
-  #isProbablyLost({ key, instance }: KnownInstance): boolean {
+  #isProbablyLost(known: KnownInstance): boolean {
     const { isNewcomer, presence, reachable } = this.#parts;
-    return isNewcomer && presence.isMissing(instance.agent!) && reachable.hasBeside(key);
+    const isMissing = presence.isMissing(known.instance.agent!) || this.#isDoubted(known);
+    return isNewcomer && isMissing && reachable.hasBeside(known.key);
   }
 
   #fail(known: KnownInstance, failure: PortFailure): void {
@@ -190,7 +216,7 @@ export class PortChecks {
   #takeFailures(): PortChange[] {
     const failures = [...this.#found].filter(([key]) => {
       const known = this.#parts.instances.get(key);
-      return known !== undefined && this.#isUnheard(known.instance);
+      return known !== undefined && this.#isUnheard(known);
     });
     this.#found.clear();
     return failures.map(([, change]) => change);
@@ -199,7 +225,7 @@ export class PortChecks {
   #endedFailures(): PortChange[] {
     const { instances } = this.#parts;
     const isOver = (known: KnownInstance): boolean =>
-      this.#silences.has(known.instance.agent!) ? !this.#isUnheard(known.instance) : this.#hasNewResults(known);
+      !this.#isUnheard(known) && (this.#silences.has(known.instance.agent!) || this.#hasNewResults(known));
     return Array.from(this.#stored, (key) => instances.get(key)!)
       .filter(isOver)
       .map((known) => changeOf(known, undefined));

@@ -53,6 +53,25 @@ describe.each(Object.entries(TTLS))("a program with a %s of an hour", (_name, { 
     },
   );
 
+  test.each([
+    { port: "refused", isAfterOutage: true, withAgent: "last resort", later: "last resort" },
+    { port: "refused", isAfterOutage: false, withAgent: "last resort", later: "used" },
+    { port: "timeout", isAfterOutage: true, withAgent: "used", later: "used" },
+  ] as const)("is $later when its stopped agent is back ($port, after an outage: $isAfterOutage)", async (row) => {
+    const { bench, now, stop, join, beat, use } = await running();
+    bench.isAfterOutage = row.isAfterOutage;
+    await stop();
+    now.port = row.port;
+    await bench.restart();
+    await bench.pass(row.port === "timeout" ? 4_000 : 800);
+    expect(use()).toBe("last resort");
+    await join();
+    await beat(1_000);
+    expect(use()).toBe(row.withAgent);
+    await beat(5_000);
+    expect(use()).toBe(row.later);
+  });
+
   test.each(["open", "timeout"] as const)("stays, and gets one connection, if the result is %s", async (port) => {
     const { bench, now, beat, use } = await running();
     Object.assign(now, { port, connectionCount: 0 });

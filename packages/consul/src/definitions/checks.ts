@@ -49,7 +49,7 @@ const FAILED_NODE_CHECK = { ...FAILED_SERF_CHECK, name: "Node checks", output: "
 const FAILED_PORT_CHECK = {
   ...FAILED_SERF_CHECK,
   name: "Port check",
-  output: "The agent is silent, and the leader cannot connect to the port",
+  output: "The agent or the program is silent, and the leader cannot connect to the port",
 };
 
 /** The id of the maintenance check of a node, and the prefix of the id of the maintenance check of a service. */

@@ -41,7 +41,7 @@ export type Health = (typeof HEALTH_STATES)[number];
 /** What the checks of a machine say if they do not pass: one has failed, or has no result. */
 export const MACHINE_CHECK_RESULTS = Object.freeze(["critical", "unknown"] as const);
 
-/** What the leader has found at the port of an instance whose agent is silent. */
+/** What the leader has found at the port of an instance whose agent or program is silent. */
 export const PORT_FAILURES = Object.freeze(["refused", "unreachable"] as const);
 export type PortFailure = (typeof PORT_FAILURES)[number];
 

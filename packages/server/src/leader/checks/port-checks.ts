@@ -64,8 +64,11 @@ export class PortChecks {
   /** The leases of the silent agents' instances that have not been renewed during the silence. */
   readonly #unrenewed = new Set<LeaseId>();
   readonly #queue: PacedQueue;
-  /** This set and the three below contain instances by their keys. */
+  /** The keys of the instances whose port is yet to be tried after an outage, or has refused. Their failures last until a renewal. */
   readonly #doubted = new Set<string>();
+  /** Until then, the leader may not know of an outage yet, and so doubts each instance whose port refuses. */
+  #hasTriedUnrenewed = false;
+  /** This set and the two below contain instances by their keys. */
   readonly #connecting = new Set<string>();
   readonly #found = new Map<string, PortChange>();
   readonly #stored = new Set<string>();
@@ -103,10 +106,12 @@ export class PortChecks {
 
   #doubtUnrenewed(): void {
     const { instances, state, isAfterOutage } = this.#parts;
-    if (!isAfterOutage()) return;
+    this.#hasTriedUnrenewed = true;
+    if (!isAfterOutage()) return this.#doubted.clear();
     for (const key of instances.keys()) {
       const { service, instance } = instances.get(key)!;
-      if (instance.agent === undefined || !isUnrenewed(state, service, instance.id)) continue;
+      const hasFailed = instance.portFailure !== undefined || this.#found.has(key);
+      if (instance.agent === undefined || hasFailed || !isUnrenewed(state, service, instance.id)) continue;
       this.#doubted.add(key);
       this.#queue.add(key);
     }
@@ -169,6 +174,8 @@ export class PortChecks {
     this.#connecting.add(key);
     void checker.connect(known.instance).then(({ failure }) => {
       this.#connecting.delete(key);
+      if (failure !== "refused") this.#doubted.delete(key);
+      else if (!this.#hasTriedUnrenewed) this.#doubted.add(key);
       if (this.#silences.get(known.instance.agent!) !== silence) return;
       if (failure === "refused") this.#fail(known, wasReached ? "refused" : "unreachable");
       // The machine of an agent that is heard would refuse the connection if only the program had ended.

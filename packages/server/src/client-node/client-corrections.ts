@@ -17,7 +17,7 @@ export function clientCorrections(
     isOneOfFew: () => (heartbeat.machineCount ?? Number.POSITIVE_INFINITY) <= LIMITS.smallClusterMachinesMax,
     ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
     isLeaderWaiting: () => heartbeat.isLeaderWaiting,
-    // A client node has no leases. But what a firewall hides from it is hidden from the programs on its machine too.
+    // A client node sees no renewals. But what a firewall hides from it is hidden from the programs on its machine too.
     isAwaited: (_service, instance) => instance.agent !== undefined || hasTtl(instance),
     askForOutage: async () => heartbeat.sinceOutageMs,
     service: (name) => cache.newestService(name),

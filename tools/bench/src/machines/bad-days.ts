@@ -102,6 +102,8 @@ export interface DayResult {
   readonly servedMs: number | undefined;
   readonly serverMib: number;
   readonly hostsPercent: number;
+  /** The longest time for which the live machines of a host stood still, which machines with their own cores do not. */
+  readonly hostPauseMs: number;
   readonly notes: readonly string[];
   readonly isKept: boolean;
 }
@@ -120,6 +122,7 @@ export async function runDay(cluster: Cluster, name: DayName, outageMs: number):
   await takeFailures(cluster);
   await fleet.loseMachines();
   const living = [...fleet.hosts];
+  await takePause(cluster);
   using peaks = samplePeaks(cluster);
   const { result: outcome, standsMs } = await whileWriting<Partial<Outcome>>(cluster, () =>
     processes.profile(`${fleet.size}-${name}`, () =>
@@ -127,6 +130,7 @@ export async function runDay(cluster: Cluster, name: DayName, outageMs: number):
     ),
   );
   const { servedMs, killed = [], note } = outcome;
+  const hostPauseMs = await takePause(cluster, killed);
   await Promise.all([delay(SETTLE_MS), servedMs !== undefined && fleet.replaceMachines()]);
 
   const alive = namesOf(living.filter((host) => !killed.includes(host)));
@@ -150,7 +154,7 @@ export async function runDay(cluster: Cluster, name: DayName, outageMs: number):
   const isKept = isInTime && !Object.values(faults).some(Boolean);
   const notes = [note, answers[0]?.text].filter((text) => text !== undefined);
   const { serverMib, hostsPercent } = peaks;
-  return { name, ...faults, standsMs, servedMs, serverMib, hostsPercent, notes, isKept };
+  return { name, ...faults, standsMs, servedMs, serverMib, hostsPercent, hostPauseMs, notes, isKept };
 }
 
 /** Returns the failures since the last call, without those of the ignored hosts. */
@@ -159,6 +163,12 @@ export function takeFailures({ fleet }: Cluster, ignored: readonly Host[] = []):
     const failures = await host.call("takeFailures");
     return ignored.includes(host) ? [] : failures;
   });
+}
+
+/** Returns the longest pause of a host since the last call, without those of the ignored hosts. */
+async function takePause({ fleet }: Cluster, ignored: readonly Host[] = []): Promise<number> {
+  const pausesMs = await fleet.onHosts(async (host) => (ignored.includes(host) ? [] : [await host.call("takePause")]));
+  return Math.max(0, ...pausesMs);
 }
 
 async function busierFollower({ servers }: Cluster, leader: number): Promise<number> {

@@ -5,6 +5,7 @@ import { readdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import { Server, Socket } from "node:net";
 import { getPriority, setPriority } from "node:os";
+import { monitorEventLoopDelay } from "node:perf_hooks";
 import { SlownessMonitor } from "../../../../packages/server/src/metrics/slowness-monitor.ts";
 import { joinMachine } from "./join.ts";
 import type { Change } from "./local-node.ts";
@@ -32,6 +33,7 @@ const [root, kind, urgency] = process.argv.slice(2) as [string, NodeKind, "urgen
 const machines: Machine[] = [];
 /** The machines for which a command is still waiting. */
 const waiting = new Set<Machine>();
+const pauses = monitorEventLoopDelay({ resolution: 100 });
 
 const commands = {
   async join(plan: MachinePlan, joinToken: string): Promise<void> {
@@ -55,6 +57,12 @@ const commands = {
   stopWrites: async (): Promise<Stand[]> => (await onEach(machines, (machine) => machine.stopWrites())).flat(),
   /** Returns the failures since the last call. */
   takeFailures: (): Failure[] => machines.flatMap(({ failures }) => failures.splice(0)),
+  /** Returns the longest time since the last call for which all machines of this host stood still, in milliseconds. */
+  takePause(): number {
+    const ms = pauses.max / 1e6;
+    pauses.reset();
+    return ms;
+  },
   waiting: (): string[] => Array.from(waiting, ({ plan, lastFailure }) => `${plan.name} (${lastFailure})`),
 };
 
@@ -65,6 +73,7 @@ const priority = Math.min(LOWEST_PRIORITY, getPriority() + (urgency === "urgent"
 for (const thread of readdirSync("/proc/self/task")) setPriority(Number(thread), priority);
 connectFromOwnAddresses();
 keepMachinesOfListeners();
+pauses.enable();
 // This timer watches only the event loop, which the stand-ins share.
 if (kind === "stand-in") SlownessMonitor.prototype.start = () => {};
 process.on("message", (message: Message) => void answer(message));

@@ -60,6 +60,7 @@ export function dayTable(results: readonly DayResult[]): string {
     ...[day.standsMs.dister, day.standsMs.consul].map((ms) => (ms / 1_000).toFixed(2)),
     day.servedMs === undefined ? "never" : (day.servedMs / 1_000).toFixed(1),
     ...[day.serverMib, day.hostsPercent].map(Math.round),
+    (day.hostPauseMs / 1_000).toFixed(1),
     day.isKept ? "kept" : "BROKEN",
   ]);
   const notes = results.flatMap(({ name, notes: texts }) => texts.map((text) => `${name}: ${text}`));
@@ -71,6 +72,7 @@ export function dayTable(results: readonly DayResult[]): string {
     "served in s",
     "server MiB",
     "machines %",
+    "machines' pause s",
     "promises",
   ];
   return [table([titles, ...rows]), ...notes].join("\n");

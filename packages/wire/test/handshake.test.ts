@@ -334,7 +334,10 @@ describe("invalid handshakes", () => {
     await until(() => witness.frames.length === 1, "the port still accepts");
     expect([silent, dripping, late].map(({ closed }) => closed)).toEqual([false, false, false]);
     clock.advance(1);
-    await until(() => silent.closed && dripping.closed && late.closed, "all are closed");
+    await until(() => silent.closed && dripping.closed, "those without a first message are closed");
+    expect([late.closed, witness.closed]).toEqual([false, false]);
+    clock.advance(LIMITS.handshakeWaitMsMax);
+    await until(() => late.closed, "the further time is over");
     expect(witness.closed).toBe(false);
   });
 

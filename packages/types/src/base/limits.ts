@@ -500,8 +500,8 @@ export const LIMITS = Object.freeze({
   /** Time from connecting to a peer until the handshake must be complete. Beyond the limit, the connection is closed. */
   handshakeTimeoutMs: 3_000,
   /**
-   * Further time for the handshake of a client node, which may have to wait for a busy server. Beyond the limit, the connection is closed,
-   * and the client node tries again.
+   * Further time for the handshake of a client node, which may have to wait for a busy server, or be busy itself. Beyond the limit, the
+   * connection is closed, and the client node tries again.
    */
   handshakeWaitMsMax: 30_000,
   /**

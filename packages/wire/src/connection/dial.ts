@@ -1,10 +1,10 @@
 import { connect, type Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { DisterError, LIMITS, type NodeId, ROLE } from "@dister/types";
+import { DisterError, LIMITS, type NodeId, ROLE, type Timer } from "@dister/types";
 import type { Purpose } from "../codec/preface.ts";
 import { connectTls } from "../tls/peer-tls.ts";
 import { Connection } from "./connection.ts";
-import { dialHandshake, type HandshakeResult, type HandshakeSide } from "./handshake.ts";
+import { dialHandshake, type HandshakeResult, type HandshakeSide, TOO_LONG } from "./handshake.ts";
 
 const CLOSED_DURING_TLS = "it closed the connection during the TLS handshake: is Tls set on that node?";
 
@@ -50,26 +50,24 @@ async function finishDial(
   const peer = target.expected ?? `${target.host}:${target.port}`;
   const start = side.clock.nowMs();
   let { withinMs = LIMITS.handshakeTimeoutMs } = target;
-  const leftMs = (): number => Math.max(0, withinMs - (side.clock.nowMs() - start));
-  const startTimer = () => side.clock.setTimer(leftMs(), () => connection.close("no reply"));
-  let timer = startTimer();
+  const startTimer = (reason: string): Timer =>
+    side.clock.setTimer(Math.max(0, withinMs - (side.clock.nowMs() - start)), () => connection.close(reason));
+  let timer = startTimer("no reply");
   // Runs before the listener of `connected`, so a plain connection leaves no timer behind.
   socket.once("connect", () => {
     if (target.withinMs !== undefined || side.self().role !== ROLE.client) return;
     withinMs += LIMITS.handshakeWaitMsMax;
     timer.cancel();
-    timer = startTimer();
+    timer = startTimer("no reply");
   });
   try {
     await connected(socket, connection, { peer, encrypted: socket instanceof TLSSocket });
+    timer.cancel();
+    timer = startTimer(TOO_LONG);
+    return await dialHandshake(connection, side, peer, target);
   } finally {
     timer.cancel();
   }
-  return dialHandshake(connection, side, peer, {
-    purpose: target.purpose,
-    expected: target.expected,
-    withinMs: leftMs(),
-  });
 }
 
 function connected(

@@ -3,7 +3,6 @@ import {
   type Clock,
   DisterError,
   isDisterError,
-  LIMITS,
   type Logger,
   type NodeId,
   type NodeInfo,
@@ -97,6 +96,9 @@ export function isOrdinary(error: unknown): boolean {
   return isRefusal(error, "otherGroup") || isRefusal(error, "itself");
 }
 
+/** The reason with which either side closes a connection whose handshake is late. */
+export const TOO_LONG = "the handshake took too long";
+
 /** The proof covers the name of the group, so a wrong group cannot be told from a wrong secret. */
 const WRONG_PROOF = "its proof of the secret is wrong: it has another secret or another group";
 
@@ -106,18 +108,18 @@ const NEWEST: Pick<Preface, "versionMin" | "versionMax"> = {
 };
 
 /**
- * Performs the handshake of the dialing side.
+ * Performs the handshake of the dialing side. The caller limits its time by closing the connection, as on the listening side.
  * @param peer - name of the peer for errors and log lines.
- * @param options - `expected` is the required id of the peer; `withinMs` is the time left after connecting.
+ * @param options - `expected` is the required id of the peer.
  * @throws DisterError `DISTER_ERR_HANDSHAKE`; the connection is closed then.
  */
 export function dialHandshake(
   connection: Connection,
   side: HandshakeSide,
   peer: string,
-  options: { readonly purpose: Purpose; readonly expected?: NodeId | undefined; readonly withinMs?: number },
+  options: { readonly purpose: Purpose; readonly expected?: NodeId | undefined },
 ): Promise<HandshakeResult> {
-  return bounded({ connection, side, peer, withinMs: options.withinMs }, async () => {
+  return guarded(connection, peer, async () => {
     const credential = credentialOf(side.secrets);
     const secret = credential === "none" ? undefined : side.secrets[credential][0];
     const transcript = await exchangeAsDialer(connection, side, peer, { purpose: options.purpose, credential });
@@ -154,13 +156,12 @@ export function acceptHandshake(
   side: HandshakeSide,
   options: {
     readonly purposes: readonly Purpose[];
-    readonly withinMs?: number;
     readonly clientRefusal: () => string | undefined;
     readonly keyAcceptor: KeyAcceptor;
   },
 ): Promise<HandshakeResult> {
   const peer = connection.remoteAddress;
-  return bounded({ connection, side, peer, withinMs: options.withinMs }, async () => {
+  return guarded(connection, peer, async () => {
     const { transcript, purpose, credential } = await exchangeAsListener(connection, side, peer, options.purposes);
     let secret: Secret | undefined;
     if (credential !== "none") {
@@ -335,24 +336,17 @@ async function readKind(connection: Connection, kind: FrameKind): Promise<Uint8A
   return frame.body;
 }
 
-interface Bounds {
-  readonly connection: Connection;
-  readonly side: HandshakeSide;
-  readonly peer: string;
-  readonly withinMs?: number | undefined;
-}
-
-/** Runs a handshake within its timeout. Any failure closes the connection, and is reported as `DISTER_ERR_HANDSHAKE`. */
-async function bounded(bounds: Bounds, run: () => Promise<HandshakeResult>): Promise<HandshakeResult> {
-  const { connection, side, peer, withinMs = LIMITS.handshakeTimeoutMs } = bounds;
-  const timer = side.clock.setTimer(withinMs, () => connection.close("the handshake took too long"));
+/** Runs a handshake. Any failure closes the connection, and is reported as `DISTER_ERR_HANDSHAKE`. */
+async function guarded(
+  connection: Connection,
+  peer: string,
+  run: () => Promise<HandshakeResult>,
+): Promise<HandshakeResult> {
   try {
     const result = await run();
     connection.allowLargeFrames();
-    timer.cancel();
     return result;
   } catch (error) {
-    connection.onClose(() => timer.cancel());
     const failure = asHandshakeError(error, peer, connection);
     if (!connection.finishing) connection.close(String(failure.details["reason"]));
     throw failure;

@@ -9,7 +9,7 @@ const SLOT_MS = 250;
  * How many handshakes can be unfinished, in all and for one address. With more, the port would close those of slow machines to make
  * room, and a fleet could be busy for ever with handshakes of which none ends.
  */
-const UNFINISHED_MAX = 0.75 * LIMITS.peerHandshakesMax;
+export const UNFINISHED_MAX = 0.75 * LIMITS.peerHandshakesMax;
 const UNFINISHED_PER_ADDRESS_MAX = 2 * SLOTS;
 /** The longest time for which handshakes give way to the accepting of connections, in milliseconds. */
 const ACCEPTING_MS = 20;

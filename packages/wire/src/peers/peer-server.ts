@@ -15,6 +15,7 @@ import { KeyAcceptor } from "../tls/shared-key-tls.ts";
 import { TlsAcceptor } from "../tls/tls-acceptor.ts";
 import { Admission, sourceOf } from "./admission.ts";
 import type { ClientConnections } from "./client-connections.ts";
+import type { HandshakeDeadlines } from "./handshake-deadlines.ts";
 import type { HandshakeQueue } from "./handshake-queue.ts";
 import { Refusals } from "./refusals.ts";
 
@@ -30,8 +31,9 @@ export interface PeerServerOptions {
   readonly purposes: readonly Purpose[];
   /** Limit of simultaneous connections; `LIMITS.peerConnectionsPerAddressMax` limits those from one address. */
   readonly connectionsMax: number;
-  /** The queue and the client nodes are shared with the node's other port. */
+  /** The queue, the deadlines, and the client nodes are shared with the node's other port. */
   readonly queue: Pick<HandshakeQueue, "add">;
+  readonly deadlines: Pick<HandshakeDeadlines, "watch">;
   readonly clients: Pick<ClientConnections, "refusalOf">;
   /** True for the address of a member, whose handshake begins at once. */
   readonly isPeer: (address: string) => boolean;
@@ -43,6 +45,8 @@ class IncomingConnection {
   readonly socket: Socket;
   readonly address: string;
   connection: Connection | undefined;
+  /** Set if this node has closed the connection. */
+  closeReason: string | undefined;
 
   constructor(socket: Socket) {
     this.socket = socket;
@@ -50,6 +54,7 @@ class IncomingConnection {
   }
 
   close(reason: string): void {
+    this.closeReason ??= reason;
     this.connection?.close(reason);
     this.socket.destroy();
   }
@@ -173,33 +178,34 @@ export class PeerServer {
   }
 
   async #handshake(arrival: IncomingConnection): Promise<HandshakeResult> {
-    const { clock, group } = this.#side;
-    const start = clock.nowMs();
-    const encrypted = await this.#encrypted(arrival);
-    arrival.connection = new Connection(encrypted);
-    // A client node that has shown its certificate is given time. Closing its connection would waste the costly part, and repeat it.
-    const isClient = this.#acceptor !== undefined && isClientCertificate(arrival.connection.certificateNames, group);
-    const limitMs = LIMITS.handshakeTimeoutMs + (isClient ? LIMITS.handshakeWaitMsMax : 0);
-    const withinMs = Math.max(0, limitMs - (clock.nowMs() - start));
-    const { purposes, clients } = this.#options;
-    const clientRefusal = () => clients.refusalOf(arrival.address, arrival.connection!.certificateSubject);
+    const { socket, address } = arrival;
+    const { purposes, clients, deadlines } = this.#options;
+    const unwatch = deadlines.watch({
+      isClient: () => this.#hasClientCertificate(arrival),
+      isAnswered: () => socket.bytesWritten > 0,
+      close: (reason) => arrival.close(reason),
+    });
+    socket.once("close", unwatch);
+    const connection = new Connection(await this.#encrypted(arrival));
+    arrival.connection = connection;
+    const clientRefusal = () => clients.refusalOf(address, connection.certificateSubject);
     const keyAcceptor = this.#keyAcceptor;
-    return acceptHandshake(arrival.connection, this.#side, { purposes, withinMs, clientRefusal, keyAcceptor });
+    const result = await acceptHandshake(connection, this.#side, { purposes, clientRefusal, keyAcceptor });
+    socket.off("close", unwatch);
+    unwatch();
+    return result;
   }
 
-  async #encrypted({ socket }: IncomingConnection): Promise<Socket> {
-    if (this.#acceptor === undefined) return socket;
-    let late = false;
-    const timer = this.#side.clock.setTimer(LIMITS.handshakeTimeoutMs, () => {
-      late = true;
-      socket.destroy();
-    });
+  #hasClientCertificate({ connection }: IncomingConnection): boolean {
+    const { tls, group } = this.#side;
+    return tls !== undefined && connection !== undefined && isClientCertificate(connection.certificateNames, group);
+  }
+
+  async #encrypted(arrival: IncomingConnection): Promise<Socket> {
     try {
-      return await this.#acceptor.accept(socket);
+      return (await this.#acceptor?.accept(arrival.socket)) ?? arrival.socket;
     } catch (error) {
-      throw late ? new Error("the handshake took too long") : error;
-    } finally {
-      timer.cancel();
+      throw arrival.closeReason === undefined ? error : new Error(arrival.closeReason);
     }
   }
 

@@ -283,6 +283,7 @@ describe("connections of a peer", () => {
       purposes: ["raft", "repl"],
       connectionsMax: 10,
       queue: { add: (_socket, _address, begin) => void begin() },
+      deadlines: { watch: () => () => {} },
       clients: { refusalOf: () => undefined },
       isPeer: () => false,
       accepted: (connection) => {

@@ -43,6 +43,7 @@ import { receiveSnapshotFrom, sendSnapshotOver } from "../connection/snapshot-st
 import { sourceOf } from "./admission.ts";
 import { ClientConnections } from "./client-connections.ts";
 import { DialTurns } from "./dial-turns.ts";
+import { HandshakeDeadlines } from "./handshake-deadlines.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { Peer } from "./peer.ts";
 import { PeerServer } from "./peer-server.ts";
@@ -124,6 +125,7 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   async #listen({ host, ports, connectionsMax }: PeersSettings): Promise<void> {
+    const deadlines = new HandshakeDeadlines(this.#side.clock);
     const open = (name: "raft" | "repl", purposes: readonly Purpose[]): Promise<PeerServer> =>
       PeerServer.listen(this.#side, {
         name,
@@ -132,6 +134,7 @@ export class TcpPeers implements Transport, PeerRpc {
         purposes,
         connectionsMax,
         queue: this.#queue,
+        deadlines,
         clients: this.#clients,
         isPeer: (address) => this.#isPeerAt(address),
         accepted: (connection, handshake) => this.#take(connection, handshake),

@@ -8,10 +8,10 @@ const UNSHARE = ["unshare", "--map-root-user", "--net"];
 const NETWORK = "ip link set lo up; ip address add 192.0.2.1/24 dev lo";
 const canRun = spawnSync(UNSHARE[0]!, [...UNSHARE.slice(1), "sh", "-ec", NETWORK]).status === 0;
 
-async function findingsOf(program: string): Promise<unknown[]> {
+async function findingsOf(program: string, ...args: string[]): Promise<unknown[]> {
   const directory = new TestDirectory();
   onTestFinished(() => directory.remove());
-  const scenario = [process.execPath, join(import.meta.dirname, program)];
+  const scenario = [process.execPath, join(import.meta.dirname, program), ...args];
   const child = directory.run([...UNSHARE, "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...scenario], {});
   const { code, stdout, stderr } = await child.ended;
   expect(code, stderr).toBe(0);
@@ -94,3 +94,10 @@ test.runIf(canRun)("nodes that were all down leave out the dead instance from th
     { afterRestart: atAllNodes("192.0.2.1", "192.0.2.2") },
   ]);
 });
+
+test.runIf(canRun).each(["restart", "recover"])(
+  "after a %s, the server finds the machine that has died meanwhile, long before its lease ends",
+  async (way) => {
+    expect(await findingsOf("blackout-scenario.ts", way)).toEqual(["passing", "critical"]);
+  },
+);

@@ -1,11 +1,13 @@
 // The nodes and programs of outage-answers.e2e.test.ts. They run in a network namespace that has the addresses in `HOSTS`.
 
+import { execFileSync } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { type Client, connect } from "@dister/client";
 import { createNode } from "@dister/daemon";
 import { until } from "@dister/testing/internal";
+import { daemonCommand } from "../src/testing/test-directory.ts";
 
 export const HOSTS = ["192.0.2.1", "192.0.2.2"];
 /** The port of MySQL, which must see no connection. */
@@ -56,6 +58,13 @@ export async function startNode(at: number, role: { Role: "client"; Agent?: { to
     console.log(JSON.stringify({ ...(await answers()), corrections, metric, acceptedCount }));
   };
   return { node, library, askers, answers, report };
+}
+
+/** Makes the first server, which must be stopped, a cluster of its own, and starts it. */
+export function recoverFirstNode(): ReturnType<typeof startNode> {
+  const [program, ...args] = daemonCommand(["recover", "--yes", "--Name=node0", "--SavePath=node0", "--Ip=127.0.0.1"]);
+  execFileSync(program!, args);
+  return startNode(0, { MinNode: 1 });
 }
 
 /** Stores the service `web`, with an instance at each of the `HOSTS`. */

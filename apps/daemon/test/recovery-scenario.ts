@@ -1,10 +1,8 @@
 // A program of outage-answers.e2e.test.ts, in which the surviving server is recovered. It prints each finding as a line of JSON.
 
-import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { until } from "@dister/testing/internal";
-import { daemonCommand } from "../src/testing/test-directory.ts";
-import { HOSTS, listen, putService, reportAt, startNode } from "./outage-nodes.ts";
+import { HOSTS, listen, putService, recoverFirstNode, reportAt, startNode } from "./outage-nodes.ts";
 
 const [, dying] = await Promise.all(HOSTS.map(listen));
 const [server, other] = await Promise.all([startNode(0, { MinNode: 2 }), startNode(1, { MinNode: 2 })]);
@@ -15,9 +13,7 @@ dying!.close();
 await reportAt(1, [server]);
 await server.node.stop();
 
-const [program, ...args] = daemonCommand(["recover", "--yes", "--Name=node0", "--SavePath=node0", "--Ip=127.0.0.1"]);
-execFileSync(program!, args);
-const recovered = await startNode(0, { MinNode: 1 });
+const recovered = await recoverFirstNode();
 await until(() => recovered.node.node.notReady === undefined);
 // These answers come from the new process, and from the library that has seen the outage.
 await server.report();

@@ -18,6 +18,7 @@ export { jsonSchemaOf } from "./features/admin/json-schema.ts";
 export type { Health } from "./features/admin/node-handlers.ts";
 export type { ServiceFiles } from "./features/agents/service-directory.ts";
 export type { OutageStore, SavedInstance, SavedOutage } from "./features/corrections/outage-store.ts";
+export type { PortStore } from "./features/health/reachable-ports.ts";
 export { LeaseRenewals } from "./features/leases/lease-renewals.ts";
 export { Gateway } from "./gateway/gateway.ts";
 export { type Answer, Reads } from "./gateway/reads.ts";

@@ -45,8 +45,8 @@ class Bench extends OneService {
       {
         self: "A",
         leases: { graceMs: () => 0 },
-        isNewcomer: false,
         isAfterOutage: () => false,
+        hasCaughtUp: () => true,
         raft: {
           status: () => ({
             role: this.leader === "A" ? "leader" : "follower",

@@ -39,6 +39,8 @@ export class LeaderBench {
   #term = 1;
   #lastIndex = 0;
   isAfterOutage = false;
+  hasCaughtUp = true;
+  savedPorts: readonly string[] = [];
 
   static async open(): Promise<LeaderBench> {
     const bench = new LeaderBench(await openStore({ path: ":memory:", logger: NO_LOGGER }));
@@ -69,7 +71,7 @@ export class LeaderBench {
     await this.pass(10);
   }
 
-  /** Starts the next term with nothing but the state. */
+  /** Starts the next term with nothing but the state and the saved ports. */
   restart(): Promise<void> {
     this.#stop();
     this.#term++;
@@ -117,19 +119,21 @@ export class LeaderBench {
     const gateway = new Gateway({ ...parts, isUp: () => true, session: `s${this.#term}` });
     this.gateway = gateway;
     const scheduler = new TurnScheduler(clock);
+    const save = (addresses: readonly string[]): void => {
+      this.savedPorts = addresses;
+    };
+    const portStore = { saved: this.savedPorts, save };
     const health = new HealthMonitor(
-      { ...parts, scheduler, rng: new SeededRng(1) },
+      { ...parts, scheduler, rng: new SeededRng(1), portStore, hasCaughtUp: () => this.hasCaughtUp },
       { probe: (check) => this.probe(check) },
     );
     this.#health = health;
-    const firstTerm = this.#term;
     this.#leading = new WhileLeader(raft, clock, (term) => {
       return new Leader(term, {
         ...parts,
         gateway,
         health,
         scheduler,
-        isNewcomer: this.#term === firstTerm,
         isAfterOutage: () => this.isAfterOutage,
       });
     });

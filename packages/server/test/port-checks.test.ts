@@ -148,27 +148,12 @@ test("a new leader knows the ports that it has reached before, and keeps a failu
   expect(use()).toBe("unused");
 });
 
-describe("a leader that has never reached the port of a silent agent", () => {
-  /** The service has a second instance, on no machine. */
-  async function withSibling(port: "refused" | "timeout", isSiblingOpen = true) {
-    const sibling = {
-      agent: undefined,
-      host: "192.0.2.2",
-      checks: [{ type: "ttl", ttlMs: 3_600_000 }],
-      start: "passing",
-    };
-    const setup = await machine({ port, instances: () => [{}, sibling as Partial<InstanceSpec>] });
-    const { bench } = setup;
-    const { probe } = bench;
-    const open = { ok: true, answered: true, latencyMs: 0, output: "" };
-    bench.probe = async (check) => (check.host === sibling.host && isSiblingOpen ? open : probe(check));
-    return setup;
-  }
-
+describe("a leader that has just started", () => {
   test.each(["refused", "timeout"] as const)(
-    "makes it a last resort within four seconds of its own start (%s), until the agent is back",
+    "makes an instance that has died meanwhile a last resort within four seconds (%s), until the agent is back",
     async (port) => {
-      const { bench, beat, use } = await withSibling(port);
+      const { bench, now, beat, use } = await machine();
+      now.port = port;
       await bench.restart();
       await bench.pass(2_400);
       expect(use()).toBe("used");
@@ -180,20 +165,44 @@ describe("a leader that has never reached the port of a silent agent", () => {
     },
   );
 
-  test("waits for the lease if no port of the service is open", async () => {
-    const { bench, use } = await withSibling("refused", false);
+  test("waits for the lease if it could not reach the port before either", async () => {
+    const { bench, use } = await machine({ port: "refused" });
     await bench.restart();
     await bench.pass(14_000);
     expect(use()).toBe("used");
   });
 
-  test("waits for the lease if it has had the time to reach the port", async () => {
-    const { bench, beat, use } = await withSibling("refused");
-    await beat(10_000);
-    await bench.elect();
-    await bench.pass(14_000);
-    expect(use()).toBe("used");
+  test("still knows the port after a further restart", async () => {
+    const { bench, now, use } = await machine({ instances: () => [{}, {}] });
+    now.port = "refused";
+    await bench.restart();
+    await bench.write({ type: "instanceDelete", instances: [{ service: "web", id: "2" }] });
+    await bench.pass(1_500);
+    expect(bench.savedPorts).toEqual(["192.0.2.1:1"]);
+    await bench.restart();
+    await bench.pass(3_000);
+    expect(use()).toBe("last resort");
   });
+
+  test("keeps the saved ports until its state is current", async () => {
+    const { bench, beat } = await machine();
+    const savedPorts = ["192.0.2.1:1", "192.0.2.1:2"];
+    Object.assign(bench, { savedPorts, hasCaughtUp: false });
+    await bench.restart();
+    await beat(5_000);
+    expect(bench.savedPorts).toEqual(savedPorts);
+    bench.hasCaughtUp = true;
+    await beat(2_000);
+    expect(bench.savedPorts).toEqual(["192.0.2.1:1"]);
+  });
+});
+
+test("a server that stops saves the port that it has just reached", async () => {
+  const { bench } = await machine();
+  await bench.register({ name: "api", instances: [{ host: "192.0.2.1", port: 80, agent: AGENT, checks: [] }] });
+  await bench.pass(100);
+  await bench.restart();
+  expect(bench.savedPorts).toEqual(["192.0.2.1:1", "192.0.2.1:80"]);
 });
 
 test.each([
@@ -216,20 +225,6 @@ test.each([
   expect(isWaiting()).toBe(isAwaited);
   await beat(2_000);
   expect(isWaiting()).toBe(false);
-});
-
-test("a server that starts tries a port of each service before the many ports of one", async () => {
-  const { bench } = await machine({ instances: () => Array.from({ length: 300 }, () => ({})) });
-  await bench.register({ name: "zulu", instances: [{ host: "192.0.2.1", port: 9_000, agent: AGENT, checks: [] }] });
-  const { probe } = bench;
-  const ports: unknown[] = [];
-  bench.probe = (check) => {
-    ports.push(check.port);
-    return probe(check);
-  };
-  await bench.restart();
-  await bench.pass(100);
-  expect(ports.slice(0, 2)).toContain(9_000);
 });
 
 test("a program that renews its own lease stays in use, and one that does not is checked", async () => {

@@ -21,13 +21,9 @@ const TTLS = {
 };
 
 describe.each(Object.entries(TTLS))("a program with a %s of an hour", (_name, { fields, renew }) => {
-  /** The service has a second instance, whose port stays open. */
-  async function running() {
-    const setup = await machine({ instances: async (bench) => [await fields(bench), {}] });
+  async function running(...others: Partial<InstanceSpec>[]) {
+    const setup = await machine({ instances: async (bench) => [await fields(bench), ...others] });
     const { bench, beat } = setup;
-    const { probe } = bench;
-    bench.probe = async (check) =>
-      check.port === 2 ? { ok: true, answered: true, latencyMs: 0, output: "" } : probe(check);
     await renew(bench);
     await beat(2_000);
     bench.isAfterOutage = true;
@@ -91,7 +87,7 @@ describe.each(Object.entries(TTLS))("a program with a %s of an hour", (_name, { 
   });
 
   test("is awaited after an election until both its agent and the program were heard", async () => {
-    const { bench, beat } = await running();
+    const { bench, beat } = await running({});
     const awaited = () =>
       ["1", "2"].filter((id) => isAwaited(bench.state, "web", bench.state.instance({ ...NAME, id })!));
     expect(awaited()).toEqual([]);

@@ -17,6 +17,7 @@ test("30 runs with agents violate no rule, have every story, and can be repeated
     "paused followers",
     "drains before an outage",
     "lost zones",
+    "blackouts",
   ];
   const storms = ["cuts of all agents", "hanging agents", "restarts of an agent", "answers without a passing instance"];
   expect([...stories, ...storms].filter((name) => !results.some(({ counts }) => name in counts))).toEqual([]);

@@ -64,6 +64,7 @@ import { DefaultTokenFile } from "./default-token-file.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
 import { OutageFile } from "./outage-file.ts";
+import { PortsFile } from "./ports-file.ts";
 import { RunningFile } from "./running-file.ts";
 
 const MEMORY = memoryBudget();
@@ -221,12 +222,10 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   self.setPorts(peers.ports());
   const host = hostOf(config, peers, tls);
   const runningFile = await RunningFile.open(directory, clock);
-  const outageStore = await OutageFile.open(directory, {
-    clock,
-    logger,
-    downMs: role === ROLE.client ? undefined : runningFile.downMs,
-  });
-  closers.push(() => outageStore.close());
+  const portsFile = await PortsFile.open(directory, logger);
+  const ofMember = role === ROLE.client ? {} : { downMs: runningFile.downMs, ports: portsFile };
+  const outageStore = await OutageFile.open(directory, { clock, logger, ...ofMember });
+  closers.push(() => Promise.all([outageStore.close(), portsFile.close()]));
   const scheduler = new TurnScheduler(clock);
   const system = { network: machineNetwork, clock, scheduler, rng, logger };
   const parts = { ...system, identity, self, transport: peers, rpc: peers, host, outageStore };

@@ -32,10 +32,9 @@ const checkOutage = accepts.fields<SavedOutage>({
   instances: accepts.arrayOf(checkInstance),
 });
 
-interface OutageFileParts {
+interface OutageFileParts extends Pick<OutageStore, "downMs" | "ports"> {
   readonly clock: Pick<Clock, "wallMs">;
   readonly logger: Logger;
-  readonly downMs?: OutageStore["downMs"];
 }
 
 /**
@@ -45,6 +44,7 @@ interface OutageFileParts {
 export class OutageFile implements OutageStore {
   saved: SavedOutage | undefined;
   readonly downMs: number | undefined;
+  readonly ports: OutageStore["ports"];
   readonly #path: string;
   readonly #parts: OutageFileParts;
   #wanted = NOTHING;
@@ -56,6 +56,7 @@ export class OutageFile implements OutageStore {
     this.#path = path;
     this.#parts = parts;
     this.downMs = parts.downMs;
+    this.ports = parts.ports;
   }
 
   /** @param directory - the data directory. */

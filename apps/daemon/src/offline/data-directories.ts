@@ -16,6 +16,8 @@ export interface DataDirectories {
 
 export const LOCK_NAME = "lock";
 export const OUTAGE_NAME = "outage.json";
+/** The file with the ports that a server has reached. */
+export const PORTS_NAME = "reached-ports";
 
 export function dataDirectories(savePath: string): DataDirectories {
   const directory = join(savePath, "dister.db");

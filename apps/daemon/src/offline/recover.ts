@@ -25,6 +25,7 @@ import {
   LOCK_NAME,
   moveDirectory,
   OUTAGE_NAME,
+  PORTS_NAME,
   prepareDirectory,
   putInPlace,
   unusable,
@@ -243,10 +244,11 @@ async function build(
   const { identity, cluster: clusterId, config, plan } = work;
   const { nodeId, group } = identity;
   const directory = place.recoveringDraft;
-  await copyFile(fileSystem, { from: join(place.directory, "state.db"), to: join(directory, "state.db") });
-  const outage = { from: join(place.directory, OUTAGE_NAME), to: join(directory, OUTAGE_NAME) };
-  // The node also starts without this file, or with a part of it.
-  await keepOutage(fileSystem, outage).catch(() => undefined);
+  const pathsOf = (name: string) => ({ from: join(place.directory, name), to: join(directory, name) });
+  await copyFile(fileSystem, pathsOf("state.db"));
+  // The node also starts without these files, or with a part of them.
+  await keepOutage(fileSystem, pathsOf(OUTAGE_NAME)).catch(() => undefined);
+  await copyFile(fileSystem, pathsOf(PORTS_NAME)).catch(() => undefined);
   const after = await completeState(parts, join(directory, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));

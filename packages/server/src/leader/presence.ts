@@ -50,8 +50,6 @@ export class Presence {
   readonly #members = new Map<NodeId, Contact>();
   /** The agents that are not silent, from the oldest sign of life to the newest. So only the first needs a timer. */
   readonly #expected = new Set<string>();
-  /** The agents that have given no sign of life in this term. */
-  readonly #missing: Set<string>;
   readonly #listeners: PresenceListener[] = [];
   #timer: Timer | undefined;
 
@@ -59,7 +57,6 @@ export class Presence {
     this.#term = term;
     this.#parts = parts;
     for (const machine of parts.state.machines()) this.#runChanged(machine);
-    this.#missing = new Set(this.#agents.keys());
     const stopListening = parts.state.onChange((event) => {
       if (event.type === "machine") this.#machineChanged(event);
     });
@@ -79,7 +76,6 @@ export class Presence {
       const contact = this.#contactOf(agent);
       const { heardMs } = contact;
       extend(contact, nowMs);
-      this.#missing.delete(agent);
       if (nowMs - heardMs >= AGENT_SILENT_MS) {
         contact.returnedMs = nowMs;
         for (const listener of this.#listeners) listener.returned?.(agent, heardMs);
@@ -103,11 +99,6 @@ export class Presence {
 
   silentAgents(): string[] {
     return [...this.#agents.keys()].filter((agent) => !this.#expected.has(agent));
-  }
-
-  /** Whether an agent has given no sign of life since the start of this term. */
-  isMissing(agent: string): boolean {
-    return this.#missing.has(agent);
   }
 
   /** The last sign of life of an agent; undefined if no machine has that agent. */
@@ -141,7 +132,6 @@ export class Presence {
       machine.stopped === previous?.stopped &&
       machine.place?.boot === previous?.place?.boot;
     if (isSameRun) return;
-    if (isRunning(machine)) this.#missing.delete(machine.agent ?? "");
     this.#runChanged(machine);
   }
 

@@ -452,12 +452,13 @@ export class MemberNode {
     );
     const leases = new LeaseRenewals({ peers, clock });
     const shared = { self: self.id, raft, state, scheduler, logger };
-    const health = new HealthMonitor({ ...shared, peers, clock, rng }, this.#options.checks);
+    const hasCaughtUp = (): boolean => Number.isFinite(this.#member.freshness.ageMs);
+    const portStore = this.components.outageStore?.ports;
+    const health = new HealthMonitor({ ...shared, peers, clock, rng, portStore, hasCaughtUp }, this.#options.checks);
     const leading = new WhileLeader(raft, clock, (term) => {
       recordStateLimit(term, { raft, state, gateway, stateBytesMax: this.#options.gateway?.stateBytesMax });
-      const isNewcomer = this.#events.history.isYoung(clock.nowMs());
       const isAfterOutage = (): boolean => this.#api.corrections.isCorrecting;
-      return new Leader(term, { ...shared, gateway, health, isNewcomer, isAfterOutage });
+      return new Leader(term, { ...shared, gateway, health, isAfterOutage });
     });
     const comparison = new StateComparison(
       { self: self.id, raft, state, gateway, peers, isUp, clock, logger },

@@ -82,6 +82,7 @@ export class Server {
   #killed = Promise.withResolvers<void>();
   #isRetired = false;
   #savedOutage: SavedOutage | undefined;
+  #savedPorts: readonly string[] = [];
   #endedMs: number | undefined;
 
   constructor(parts: ServerParts, { member, cluster, log, state }: ServerData) {
@@ -179,6 +180,10 @@ export class Server {
     const save = (outage: SavedOutage | undefined): void => {
       this.#savedOutage = outage;
     };
-    return { saved: this.#savedOutage, downMs: this.#endedMs === undefined ? undefined : wallMs - this.#endedMs, save };
+    const savePorts = (addresses: readonly string[]): void => {
+      this.#savedPorts = addresses;
+    };
+    const downMs = this.#endedMs === undefined ? undefined : wallMs - this.#endedMs;
+    return { saved: this.#savedOutage, downMs, save, ports: { saved: this.#savedPorts, save: savePorts } };
   }
 }

@@ -16,6 +16,8 @@ const STORIES = 3;
 const RECOVERY_MS = 60_000;
 /** Time in which every caller leaves a dead connection, and receives the current state. */
 const SPREAD_MS = 15_000;
+/** Time in which a new leader finds the dead ports of a silent machine. */
+const PORT_CHECKS_MS = 5_000;
 /** The longest run. */
 export const MACHINE_RUN_MS: number = (STORIES + 1) * 400_000;
 
@@ -97,6 +99,7 @@ export class MachineRun {
       await this.#settle();
     }
     if (zones.chance(0.4)) await this.#loseZone();
+    else if (zones.chance(0.5)) await this.#blackOut(zones.pick(this.#machines.slice(0, 2)));
   }
 
   /** The first two machines are in different zones, and the majority of the servers is in one of those. */
@@ -251,6 +254,24 @@ export class MachineRun {
     if (this.#random.chance(0.5))
       await this.#until(() => own.some(isPresent) && `${machine.name} is off, but not away`);
     await this.#boot(machine);
+  }
+
+  /** A machine loses its power together with all servers, and the servers return first. */
+  async #blackOut(machine: AgentMachine): Promise<void> {
+    const { cluster } = this.#world;
+    this.#world.count("blackouts");
+    this.#world.log(`story: a blackout, at ${machine.name}`);
+    for (const service of this.#services) this.#excused.add(service);
+    machine.powerOff();
+    for (const server of cluster.servers) server.kill(false);
+    await this.#sleep(this.#random.pick([1_000, 30_000]));
+    await Promise.all(cluster.servers.map((server) => server.start()));
+    await this.#until(() => cluster.leader === undefined && "the servers have no leader");
+    await this.#sleep(PORT_CHECKS_MS);
+    const dead = this.#planned.find((one) => one.machine === machine && this.#passingAt(one));
+    if (dead !== undefined) this.#world.fail("true-catalog", `${dead.service} passes at ${machine.name}, which is off`);
+    await this.#boot(machine);
+    await this.#settle();
   }
 
   async #boot(machine: AgentMachine): Promise<void> {

@@ -180,6 +180,14 @@ const BUGS: readonly PlantedBug[] = [
     replace: "return undefined;",
   },
   {
+    name: "forgotten-ports",
+    bug: "after a restart, a server does not know which ports it had reached",
+    rule: "true-catalog",
+    file: "server/src/features/health/reachable-ports.ts",
+    find: "new Set(parts.portStore?.saved)",
+    replace: "new Set<string>()",
+  },
+  {
     name: "newcomer-ignores-corrections",
     bug: "a process that starts just after an outage gets the dead instances",
     rule: "reunions",

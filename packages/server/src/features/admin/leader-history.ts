@@ -3,8 +3,6 @@ import type { NodeId } from "@dister/types";
 
 /** Maximum number of leaders in the history. Older ones are in the log files. */
 const ENTRIES_MAX = 10;
-/** Enough for the elections of servers that start together, in milliseconds. */
-const YOUNG_MS = 15_000;
 
 /** One moment on the monotonic and the wall clock. */
 export interface Timestamp {
@@ -54,11 +52,6 @@ export class LeaderHistory {
   /** All recorded leaderships, newest first. */
   get all(): readonly Leadership[] {
     return [...this.#entries].reverse();
-  }
-
-  /** Whether this node has known no leader until a moment ago. */
-  isYoung(nowMs: number): boolean {
-    return this.#entries.every(({ since }) => nowMs - since.nowMs < YOUNG_MS);
   }
 
   /**

@@ -1,5 +1,6 @@
-// What a node keeps of an outage across its restart. A leader that has just started knows no port, so it cannot judge for a whole lease.
+// What a node keeps across its restart, so that its answers are right in an outage and after it.
 
+import type { PortStore } from "../health/reachable-ports.ts";
 import type { PortState, StaleInstance } from "./correct.ts";
 import type { Address } from "./port-watch.ts";
 
@@ -21,6 +22,7 @@ export interface OutageStore {
   readonly saved: SavedOutage | undefined;
   /** For how long a member was down before this start, in milliseconds. Undefined at its first start. */
   readonly downMs?: number | undefined;
+  readonly ports?: PortStore | undefined;
   /** Replaces what is saved, without waiting for the disk. It is also called every ten seconds while nothing changes. */
   save(outage: SavedOutage | undefined): void;
 }

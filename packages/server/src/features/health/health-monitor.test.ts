@@ -46,8 +46,8 @@ class Bench extends OneService {
       {
         self: "a",
         leases: { graceMs: () => 0 },
-        isNewcomer: false,
         isAfterOutage: () => false,
+        hasCaughtUp: () => true,
         raft: { status: () => ({ role, term: 1, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
         peers: peersOver({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
         state: this.reader,

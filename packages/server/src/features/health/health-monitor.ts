@@ -6,7 +6,7 @@ import type { Peers } from "../../peers/peers.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
-import { ReachablePorts } from "./reachable-ports.ts";
+import { ReachablePorts, type ReachablePortsParts } from "./reachable-ports.ts";
 import { ReportSender } from "./report-sender.ts";
 
 /** Settings for the health checks of services. */
@@ -23,7 +23,7 @@ const HEALTH_DEFAULTS: HealthOptions = Object.freeze({
   dampingMs: CONFIG_DEFAULTS.Checks.dampingMs,
 });
 
-export interface HealthParts {
+export interface HealthParts extends Pick<ReachablePortsParts, "portStore" | "hasCaughtUp"> {
   readonly self: NodeId;
   readonly raft: { status(): Pick<CoreStatus, "leader" | "membership"> };
   readonly state: Pick<StateReader, "services" | "machineOfAgent" | "onChange" | "onReset">;
@@ -71,12 +71,7 @@ export class HealthMonitor {
     const onState = (key: string): void => this.#resultChanged(key);
     this.checker = new Checker({ clock, rng, logger, onState }, this.options);
     this.#sender = this.#makeSender();
-    this.reachable = new ReachablePorts({
-      state: parts.state,
-      instances: this.instances,
-      checker: this.checker,
-      clock,
-    });
+    this.reachable = new ReachablePorts({ ...parts, instances: this.instances, checker: this.checker });
   }
 
   start(): void {

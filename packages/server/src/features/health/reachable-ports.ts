@@ -11,17 +11,33 @@ const CONNECTIONS_PER_SECOND = 100;
 const RETRY_MS = 1_000;
 const RETRY_MS_MAX = 3_600_000;
 
-interface ReachablePortsParts {
+/** The pause before a change is saved, in milliseconds. It grows with the list, so that saving takes a constant share of the time. */
+const SAVE_MS = 1_000;
+const SAVE_MS_PER_PORT = 1;
+
+/** Keeps the reached ports, as `host:port`, across a restart. */
+export interface PortStore {
+  readonly saved: readonly string[];
+  /** Replaces what is saved, without waiting for the disk. */
+  save(addresses: readonly string[]): void;
+}
+
+export interface ReachablePortsParts {
   readonly state: Pick<StateReader, "machineOfAgent">;
   readonly instances: Pick<Instances, "get" | "keys">;
   readonly checker: Pick<Checker, "connect">;
   readonly clock: Clock;
+  /** Without it, a restart forgets the ports. */
+  readonly portStore?: PortStore | undefined;
+  /** False until the state has been current. Before that, it can lack instances whose ports are saved. */
+  readonly hasCaughtUp: () => boolean;
 }
 
 /** A port is *open* (waiting for an attempt, or in one), *failed* (`retry` is set), or *reached*. */
 interface Port {
-  readonly service: string;
   readonly address: string;
+  /** True if the server had reached the address before its restart. */
+  readonly isRemembered: boolean;
   isReached: boolean;
   failureCount: number;
   retry: Timer | undefined;
@@ -32,19 +48,23 @@ interface Port {
  * program, and not about a firewall. Every server does this, so that a new leader knows it from the start of its term.
  *
  * The server connects to a passing instance until it has succeeded once, because some programs log or count bare connections. It
- * starts over when the port has failed, because the cause may have been a new firewall.
+ * starts over when the port has failed, because the cause may have been a new firewall. The ports are saved, because after a loss of
+ * power, it is too late to reach those of the dead machines.
  */
 export class ReachablePorts {
   readonly #parts: ReachablePortsParts;
   /** The ports by the keys of their instances. */
   readonly #ports = new Map<string, Port>();
-  /** The number of reached ports, by service. */
-  readonly #reachedCounts = new Map<string, number>();
+  /** The addresses from before the restart. The first save empties it. */
+  readonly #remembered: Set<string>;
   readonly #queue: PacedQueue;
   #isEnabled = false;
+  /** Set while a change is not saved. */
+  #saveTimer: Timer | undefined;
 
   constructor(parts: ReachablePortsParts) {
     this.#parts = parts;
+    this.#remembered = new Set(parts.portStore?.saved);
     this.#queue = new PacedQueue(parts.clock, CONNECTIONS_PER_SECOND, (key) => this.#attempt(key));
   }
 
@@ -53,27 +73,23 @@ export class ReachablePorts {
     return this.#ports.get(key)?.isReached ?? false;
   }
 
-  /** Whether this server tries the port of an instance, and has connected to some port of the same service. */
-  hasBeside(key: string): boolean {
-    const port = this.#ports.get(key);
-    return port !== undefined && this.#reachedCounts.has(port.service);
+  /** Whether this server had connected to the port of an instance before its restart. It may have moved behind a firewall since. */
+  remembers(key: string): boolean {
+    return this.#ports.get(key)?.isRemembered ?? false;
   }
 
   /** Starts or ends the work. A member that cannot become the leader needs to know no port. */
   enable(isEnabled: boolean): void {
     if (isEnabled === this.#isEnabled) return;
+    if (this.#saveTimer !== undefined) this.#save();
     this.#isEnabled = isEnabled;
     this.#queue.clear();
     this.reload();
   }
 
-  /** Call this when all instances have been replaced. The services take turns, so that each soon has a result. */
+  /** Call this when all instances have been replaced. */
   reload(): void {
-    const { instances } = this.#parts;
-    const keys = new Set([...this.#ports.keys(), ...instances.keys()]);
-    const byService = Map.groupBy(keys, (key) => instances.get(key)?.service);
-    const turns = [...byService.values()].flatMap((ofService) => [...ofService.entries()]);
-    for (const [, key] of turns.sort(([a], [b]) => a - b)) this.#update(key);
+    for (const key of new Set([...this.#ports.keys(), ...this.#parts.instances.keys()])) this.#update(key);
   }
 
   serviceChanged({ name, instances }: ServiceChange): void {
@@ -87,11 +103,12 @@ export class ReachablePorts {
   }
 
   #update(key: string): void {
-    const { instance, service = "" } = this.#parts.instances.get(key) ?? {};
+    const instance = this.#parts.instances.get(key)?.instance;
     const address = instance && this.#addressOf(instance);
     if (this.#ports.get(key)?.address !== address) this.#forget(key);
     if (address === undefined || this.#ports.has(key) || !passesOwnChecks(instance!)) return;
-    this.#ports.set(key, { service, address, isReached: false, failureCount: 0, retry: undefined });
+    const isRemembered = this.#remembered.has(address);
+    this.#ports.set(key, { address, isRemembered, isReached: false, failureCount: 0, retry: undefined });
     this.#queue.add(key);
   }
 
@@ -109,15 +126,31 @@ export class ReachablePorts {
 
   #forget(key: string): void {
     const port = this.#ports.get(key);
-    port?.retry?.cancel();
-    if (port?.isReached) this.#countReached(port, -1);
+    if (port === undefined) return;
+    port.retry?.cancel();
     this.#ports.delete(key);
+    // A change that the log only repeats is older than what was saved.
+    if (this.#parts.hasCaughtUp()) this.#remembered.delete(port.address);
+    this.#planSave();
   }
 
-  #countReached({ service }: Port, change: 1 | -1): void {
-    const count = (this.#reachedCounts.get(service) ?? 0) + change;
-    if (count === 0) this.#reachedCounts.delete(service);
-    else this.#reachedCounts.set(service, count);
+  #planSave(): void {
+    const { clock, portStore, hasCaughtUp } = this.#parts;
+    if (!this.#isEnabled || portStore === undefined) return;
+    this.#saveTimer ??= clock.setTimer(SAVE_MS + SAVE_MS_PER_PORT * this.#ports.size, () => {
+      this.#save();
+      if (!hasCaughtUp()) this.#planSave();
+    });
+  }
+
+  #save(): void {
+    const { portStore, hasCaughtUp } = this.#parts;
+    this.#saveTimer?.cancel();
+    this.#saveTimer = undefined;
+    if (!hasCaughtUp()) return;
+    this.#remembered.clear();
+    const known = [...this.#ports.values()].filter(({ isReached, isRemembered }) => isReached || isRemembered);
+    portStore?.save(known.map(({ address }) => address));
   }
 
   #attempt(key: string): boolean {
@@ -126,8 +159,8 @@ export class ReachablePorts {
     if (port === undefined) return false;
     void checker.connect(instances.get(key)!.instance).then(({ ok }) => {
       if (this.#ports.get(key) !== port) return;
-      if (ok !== port.isReached) this.#countReached(port, ok ? 1 : -1);
       port.isReached = ok;
+      if (ok) this.#planSave();
       const delayMs = Math.min(RETRY_MS * 2 ** port.failureCount++, RETRY_MS_MAX);
       port.retry = ok ? undefined : clock.setTimer(delayMs, () => this.#queue.add(key));
     });

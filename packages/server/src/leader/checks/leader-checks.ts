@@ -34,7 +34,6 @@ export interface LeaderChecksParts {
   readonly gateway: LeaderGateway;
   readonly health: HealthMonitor;
   readonly presence: Presence;
-  readonly isNewcomer: PortChecksParts["isNewcomer"];
   readonly isAfterOutage: PortChecksParts["isAfterOutage"];
   readonly leases: Pick<LeaseKeeper, "graceMs">;
   readonly scheduler: Scheduler;

@@ -29,13 +29,11 @@ export interface PortChecksParts {
   readonly state: Pick<StateReader, "machineOfAgent" | "instancesOfAgent" | "instance" | "lease">;
   readonly gateway: Pick<Gateway, "writeAsLeader">;
   readonly instances: Pick<Instances, "get" | "keys">;
-  readonly reachable: Pick<ReachablePorts, "has" | "hasBeside">;
+  readonly reachable: Pick<ReachablePorts, "has" | "remembers">;
   readonly aggregator: Pick<HealthAggregator, "decisionOf">;
   readonly ttlChecks: Pick<TtlChecks, "reportCount">;
   readonly checker: Pick<Checker, "connect">;
-  readonly presence: Pick<Presence, "listen" | "silentAgents" | "fallSilent" | "isMissing">;
-  /** True if this server has known a leader only for a moment, as after an outage. It had no chance to reach the port of a dead machine. */
-  readonly isNewcomer: boolean;
+  readonly presence: Pick<Presence, "listen" | "silentAgents" | "fallSilent">;
   readonly isAfterOutage: () => boolean;
   readonly logger: Logger;
 }
@@ -169,7 +167,7 @@ export class PortChecks {
     const known = instances.get(key);
     if (known === undefined || !this.#isWorthChecking(known)) return false;
     const wasReached = reachable.has(key);
-    if (!(wasReached || this.#isProbablyLost(known)) || this.#connecting.has(key) || this.#found.has(key)) return false;
+    if (!(wasReached || reachable.remembers(key)) || this.#connecting.has(key) || this.#found.has(key)) return false;
     const silence = this.#silences.get(known.instance.agent!);
     this.#connecting.add(key);
     void checker.connect(known.instance).then(({ failure }) => {
@@ -177,19 +175,13 @@ export class PortChecks {
       if (failure !== "refused") this.#doubted.delete(key);
       else if (!this.#hasTriedUnrenewed) this.#doubted.add(key);
       if (this.#silences.get(known.instance.agent!) !== silence) return;
+      // A port that is only remembered may be behind a new firewall, so its instance stays a last resort.
       if (failure === "refused") this.#fail(known, wasReached ? "refused" : "unreachable");
       // The machine of an agent that is heard would refuse the connection if only the program had ended.
       const isLost = silence !== undefined && (failure === "timeout" || failure === "unreachable");
       if (isLost) this.#fail(known, "unreachable");
     });
     return true;
-  }
-
-  /** A firewall rarely hides only some instances of a service. It still can, so a failure leaves such an instance a last resort. */
-  #isProbablyLost(known: KnownInstance): boolean {
-    const { isNewcomer, presence, reachable } = this.#parts;
-    const isMissing = presence.isMissing(known.instance.agent!) || this.#isDoubted(known);
-    return isNewcomer && isMissing && reachable.hasBeside(known.key);
   }
 
   #fail(known: KnownInstance, failure: PortFailure): void {

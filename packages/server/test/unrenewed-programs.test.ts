@@ -68,6 +68,45 @@ describe.each(Object.entries(TTLS))("a program with a %s of an hour", (_name, { 
     expect(use()).toBe(row.later);
   });
 
+  describe.each([
+    ["elect", "unused"],
+    ["restart", "last resort"],
+  ] as const)("whose port has refused a leader (%s)", (start, found) => {
+    async function failed() {
+      const setup = await running();
+      setup.now.port = "refused";
+      await setup.bench[start]();
+      await setup.beat(3_000);
+      setup.bench.isAfterOutage = false;
+      return setup;
+    }
+
+    test.each(["elect", "restart"] as const)("stays out at the next leaders (%s), until it renews", async (next) => {
+      const { bench, beat, use } = await failed();
+      const uses = new Set([use()]);
+      bench.state.onChange(() => void uses.add(use()));
+      for (let count = 0; count < 2; count++) {
+        await bench[next]();
+        await beat(10_000);
+      }
+      expect([...uses]).toEqual([found]);
+      await renew(bench);
+      await beat(1_000);
+      expect(use()).toBe("used");
+    });
+  });
+
+  test("that is a last resort returns at the next leader if its port is open", async () => {
+    const { bench, now, beat, use } = await running();
+    now.port = "refused";
+    await bench.restart();
+    await beat(3_000);
+    now.port = "open";
+    await bench.elect();
+    await beat(1_000);
+    expect(use()).toBe("used");
+  });
+
   test.each(["open", "timeout"] as const)("stays, and gets one connection, if the result is %s", async (port) => {
     const { bench, now, beat, use } = await running();
     Object.assign(now, { port, connectionCount: 0 });

@@ -85,7 +85,10 @@ export class PortChecks {
     for (const key of instances.keys()) this.#track(key);
     // A new leader gives each agent its full time, unless a port has already failed.
     for (const key of this.#stored) presence.fallSilent(instances.get(key)!.instance.agent!);
-    term.unpausedClock.setTimer(AGENT_SILENT_MS, () => this.#doubtUnrenewed());
+    // The doubts of the last leader are not in the state.
+    const inherited = [...this.#stored].filter((key) => this.#isUnrenewed(instances.get(key)!));
+    for (const key of inherited) this.#doubt(key);
+    term.unpausedClock.setTimer(AGENT_SILENT_MS, () => this.#doubtUnrenewed(new Set(inherited)));
   }
 
   leasesRenewed(ids: readonly LeaseId[]): void {
@@ -102,17 +105,23 @@ export class PortChecks {
     this.#plan(AGAIN_MS);
   }
 
-  #doubtUnrenewed(): void {
-    const { instances, state, isAfterOutage } = this.#parts;
+  #doubtUnrenewed(inherited: ReadonlySet<string>): void {
+    const { instances, isAfterOutage } = this.#parts;
     this.#hasTriedUnrenewed = true;
-    if (!isAfterOutage()) return this.#doubted.clear();
-    for (const key of instances.keys()) {
-      const { service, instance } = instances.get(key)!;
-      const hasFailed = instance.portFailure !== undefined || this.#found.has(key);
-      if (instance.agent === undefined || hasFailed || !isUnrenewed(state, service, instance.id)) continue;
-      this.#doubted.add(key);
-      this.#queue.add(key);
+    if (!isAfterOutage()) {
+      for (const key of this.#doubted.difference(inherited)) this.#doubted.delete(key);
+      return;
     }
+    for (const key of instances.keys()) {
+      const known = instances.get(key)!;
+      const hasFailed = known.instance.portFailure !== undefined || this.#found.has(key);
+      if (known.instance.agent !== undefined && !hasFailed && this.#isUnrenewed(known)) this.#doubt(key);
+    }
+  }
+
+  #doubt(key: string): void {
+    this.#doubted.add(key);
+    this.#queue.add(key);
   }
 
   #beginSilence(agent: string): void {
@@ -158,13 +167,18 @@ export class PortChecks {
     return (this.#silences.has(agent) && (lease === undefined || this.#unrenewed.has(lease))) || this.#isDoubted(known);
   }
 
-  #isDoubted({ key, service, instance }: KnownInstance): boolean {
-    return this.#doubted.has(key) && isUnrenewed(this.#parts.state, service, instance.id);
+  #isDoubted(known: KnownInstance): boolean {
+    return this.#doubted.has(known.key) && this.#isUnrenewed(known);
+  }
+
+  #isUnrenewed({ service, instance }: KnownInstance): boolean {
+    return isUnrenewed(this.#parts.state, service, instance.id);
   }
 
   #check(key: string): boolean {
     const { instances, reachable, checker } = this.#parts;
     const known = instances.get(key);
+    if (known?.instance.portFailure !== undefined) return this.#checkAgain(known);
     if (known === undefined || !this.#isWorthChecking(known)) return false;
     const wasReached = reachable.has(key);
     if (!(wasReached || reachable.remembers(key)) || this.#connecting.has(key) || this.#found.has(key)) return false;
@@ -180,6 +194,15 @@ export class PortChecks {
       // The machine of an agent that is heard would refuse the connection if only the program had ended.
       const isLost = silence !== undefined && (failure === "timeout" || failure === "unreachable");
       if (isLost) this.#fail(known, "unreachable");
+    });
+    return true;
+  }
+
+  /** Ends the doubt about an instance that has failed, unless its port still refuses. */
+  #checkAgain(known: KnownInstance): boolean {
+    if (!this.#isDoubted(known)) return false;
+    void this.#parts.checker.connect(known.instance).then(({ failure }) => {
+      if (failure !== "refused") this.#doubted.delete(known.key);
     });
     return true;
   }

@@ -86,7 +86,7 @@ test("a few machines with the real work print what they cost their servers, and 
   expect(stdout).toMatch(/^ {2}a change for all machines: \d+ ms, at most \d+ ms; /m);
   expect(stdout).toMatch(/^ {2}machines replaced: 1\n {2}since the fleet grew: \d+ failed answers, \d+ lost locks/m);
   expect(stdout).toMatch(/^10( +[\d.]+){6}$/m);
-  expect(stdout).toMatch(/^vanish( +[\d.]+){10} +\w+\nvanish: the machines are away after /m);
+  expect(stdout).toMatch(/^vanish( +[\d.]+){11} +\w+\nvanish: the machines are away after /m);
 });
 
 test("a few machines with the light work print the ratios to another checkout", async () => {
@@ -99,7 +99,7 @@ test.skipIf(spawnSync("unshare", ["--map-root-user", "--net", "ip", "link"]).sta
   "a few machines are served beside a paused follower, and beside a leader that they cannot reach",
   async () => {
     const stdout = await machines("--days=paused-follower,cut-leader");
-    expect(stdout.match(/^(?:paused-follower|cut-leader)( +[\d.]+){10} +\w+$/gm), stdout).toHaveLength(2);
+    expect(stdout.match(/^(?:paused-follower|cut-leader)( +[\d.]+){11} +\w+$/gm), stdout).toHaveLength(2);
   },
 );
 
